@@ -1,6 +1,7 @@
 // @module-tag ci
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { type AddressInfo, createServer } from 'node:net'
 import { generateSecret } from 'nodosum'
 import { expect, it, onTestFinished } from 'vitest'
 import { requireNamespaces } from '../../../tools/test-support/src/system-programs.ts'
@@ -105,6 +106,26 @@ it('fails on the other machines when the seed goes missing', async () => {
   seed.child.kill('SIGKILL')
   expect([await second.code, await third.code]).toEqual([1, 1])
   expect(second.stderr).toContain('the seed 10.0.0.1 went missing')
+})
+
+it('ends without failed calls when another machine than the seed is interrupted', async () => {
+  const machines = await onThreeMachines('--processes 1 --rate 20 --duration 24h')
+  const [seed, other] = machines
+  await expect.poll(() => seed.stderr).toContain('Sending')
+  other.child.kill('SIGINT')
+  expect(await Promise.all(machines.map(({ code }) => code))).toEqual([1, 1, 1])
+  for (const text of [seed.stdout, other.stderr])
+    expect(text).toContain('FAILED: the test was interrupted.')
+})
+
+it('names its own flag when a port is in use', async () => {
+  await using server = createServer().listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const { port } = server.address() as AddressInfo
+  const words = `load-test --seed 127.0.0.1 --machines 1 --port ${port}`.split(' ')
+  const { code, stderr } = await runExecutable(words, { NODOSUM_SECRET: generateSecret() })
+  expect(stderr).toContain(`Port ${port} is in use. Free it, or pass another --port`)
+  expect(code).toBe(1)
 })
 
 it.each([

@@ -23,21 +23,19 @@ const reportEveryMs = 10_000
 /** A living process that is too busy to answer for this long counts as missing. */
 const patienceMs = 60_000
 
-export async function direct(node: Node, goal: Goal): Promise<Result> {
-  const stop = new AbortController()
-  for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => stop.abort())
-  const machines = await gather(node, goal.machines, stop.signal)
+export async function direct(node: Node, goal: Goal, signal: AbortSignal): Promise<Result> {
+  const machines = await gather(node, goal.machines, signal)
   const members = machines.flat()
   const run = new Run(node, members)
   const problems: string[] = []
   if (machines.length < goal.machines)
     problems.push(`only ${machines.length} of ${goal.machines} machines joined`)
-  else await run.measure(goal, stop.signal)
+  else await run.measure(goal, signal)
 
   const totals = totalsOf([...run.reports.values()])
   for (const [host, gone] of Map.groupBy(run.missing, ({ addresses }) => addresses[0]?.host))
     problems.push(`${gone.length} of the processes on ${host} went missing`)
-  if (stop.signal.aborted) problems.push('the test was interrupted')
+  if (signal.aborted) problems.push('the test was interrupted')
   if (totals.failed > 0) problems.push(`${totals.failed} calls failed`)
   await Promise.allSettled(
     members.map(({ nodeId }) => node.request(control.finish, problems, { to: nodeId })),
@@ -103,9 +101,8 @@ class Run {
       const totals = totalsOf(reports)
       this.memory.push({ atMs, mib: totals.memoryMiB })
       const isOver = reports.every(({ isDone }) => isDone)
-      const due = Math.round((rate * Math.min(atMs, ms)) / 1_000)
       printNotice(
-        progressLine(atMs, due, totals) + (atMs > ms && !isOver ? '; waiting for late calls' : ''),
+        progressLine(atMs, totals) + (atMs > ms && !isOver ? '; waiting for late calls' : ''),
       )
       if (isOver) return
     }

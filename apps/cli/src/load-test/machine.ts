@@ -9,7 +9,7 @@ import { Failure, failureOf } from '../failure.ts'
 import { duration } from '../format.ts'
 import { printNotice, show } from '../output.ts'
 import { direct, type Goal, gatherMs } from './director.ts'
-import { directorId } from './protocol.ts'
+import { control, directorId } from './protocol.ts'
 import { renderResult, verdictOf } from './result.ts'
 import { type NodeSettings, startTrafficNode } from './traffic-node.ts'
 
@@ -33,15 +33,13 @@ export async function runMachine(flags: LoadTestFlags): Promise<boolean> {
     addresses?.some(({ address }) => address === seed),
   )
   const settingsOf = nodeSettings(flags, isSeed)
-  printNotice(
-    isSeed
-      ? `This machine is the seed. Starting ${processes} processes.`
-      : `Joining the seed ${seed}.`,
-  )
+  printNotice(isSeed ? 'This machine is the seed.' : `Joining the seed ${seed}.`)
   const silence = `The seed ${seed} has not answered. It needs the same command and NODOSUM_SECRET, and port ${port} open for UDP and TCP.`
   const reminder = isSeed ? undefined : setTimeout(printNotice, reminderMs, silence)
   const verdict = Promise.withResolvers<readonly string[]>()
-  const node = await startTrafficNode(settingsOf(0), verdict.resolve)
+  const stop = new AbortController()
+  const listener = { onInterrupt: () => stop.abort(), onFinish: verdict.resolve }
+  const node = await startTrafficNode(settingsOf(0), listener)
     .catch((error: unknown) => {
       if (!isNodosumError(error, 'ERR_NODOSUM_JOIN_TIMEOUT')) throw failureOf(error)
       // The library's remedies are options that this command does not have.
@@ -56,8 +54,15 @@ export async function runMachine(flags: LoadTestFlags): Promise<boolean> {
       verdict.resolve([`the seed ${seed} went missing`])
   })
   for (let index = 1; index < processes; index++) await startWorker(settingsOf(index))
+  // The seed ends the test in order. If this machine just exited, the calls to it would count as failed.
+  const tellSeed = (): unknown =>
+    node
+      .request(control.interrupt, null, { to: directorId })
+      .catch(() => verdict.resolve(['the test was interrupted']))
+  for (const signal of ['SIGINT', 'SIGTERM'])
+    process.once(signal, isSeed ? listener.onInterrupt : tellSeed)
   if (isSeed) {
-    const result = await direct(node, flags)
+    const result = await direct(node, flags, stop.signal)
     show(flags, result, renderResult)
     return result.passed
   }

@@ -32,5 +32,6 @@ const Problems = z.array(z.string())
 export const control = contract('load-test', {
   start: request({ input: Plan, output: z.null(), idempotent: true }),
   report: request({ input: z.null(), output: Report, idempotent: true }),
+  interrupt: request({ input: z.null(), output: z.null(), idempotent: true }),
   finish: request({ input: Problems, output: z.null(), idempotent: true }),
 })

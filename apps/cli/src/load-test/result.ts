@@ -76,10 +76,10 @@ export function trendOf(samples: readonly MemorySample[]): number | null {
   return (3_600_000 * sum(late, ({ atMs, mib }) => (atMs - meanMs) * mib)) / spread
 }
 
-export function progressLine(atMs: number, due: number, totals: Totals): string {
+export function progressLine(atMs: number, totals: Totals): string {
   const { answered, failed, latencyMs, connections, memoryMiB } = totals
   const p99 = milliseconds(latencyMs.p99) || 'unknown'
-  return `${Math.floor(atMs / 1_000)} s: about ${due} calls due, ${answered} answered, ${failed} failed, p99 ${p99}, ${connections} connections, ${Math.round(memoryMiB)} MiB per process`
+  return `${Math.floor(atMs / 1_000)} s: ${answered} answered (${Math.round((1_000 * answered) / atMs)} a second), ${failed} failed, p99 ${p99}, ${connections} connection${connections === 1 ? '' : 's'}, ${Math.round(memoryMiB)} MiB per process`
 }
 
 export function verdictOf(problems: readonly string[]): string {

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Histogram, isNodosumError, type Logger, silentLogger } from '@nodosum/kernel'
 import { contract, createNode, type Node, type NodeOptions, request } from 'nodosum'
+import { Failure } from '../failure.ts'
 import { printNotice } from '../output.ts'
 import { Invoice, invoiceOf } from './invoice.ts'
 import { callsOf, nowMs, runOpenLoop } from './open-loop.ts'
@@ -10,6 +11,12 @@ import { control, latencyBoundsMs, type Plan, type Report } from './protocol.ts'
 export interface NodeSettings {
   readonly options: NodeOptions
   readonly env: Readonly<Record<string, string | undefined>>
+}
+
+/** Only the first node of a machine has one. */
+interface Listener {
+  onInterrupt(): void
+  onFinish(problems: readonly string[]): void
 }
 
 const billing = contract('billing', { review: request({ input: Invoice, output: Invoice }) })
@@ -24,7 +31,8 @@ const overtimeMs = 5_000
 const logger: Logger = {
   ...silentLogger,
   warn: ({ event }, message) => {
-    if (event === 'packet.refused') printNotice(`Warning: ${message}`)
+    if (event === 'packet.refused')
+      printNotice(`Warning: ${message}. Every machine needs the same NODOSUM_SECRET.`)
   },
   error: (_, message) => printNotice(`Error: ${message}`),
   child: () => logger,
@@ -74,7 +82,7 @@ class Traffic {
 
 export function startTrafficNode(
   { options, env }: NodeSettings,
-  onFinish?: (problems: readonly string[]) => void,
+  listener?: Listener,
 ): Promise<Node> {
   const traffic = new Traffic()
   const planned = Promise.withResolvers<Plan>()
@@ -86,8 +94,12 @@ export function startTrafficNode(
         return null
       },
       report: async () => traffic.report(await starting),
+      interrupt: () => {
+        listener?.onInterrupt()
+        return null
+      },
       finish: (problems) => {
-        onFinish?.(problems)
+        listener?.onFinish(problems)
         return null
       },
     }),
@@ -98,5 +110,9 @@ export function startTrafficNode(
     void planned.promise.then((plan) => traffic.run(node, plan))
     return node
   })
-  return starting
+  return starting.catch((error: unknown) => {
+    if (!isNodosumError(error) || error.details.errno !== 'EADDRINUSE') throw error
+    const text = `Port ${options.listen?.port} is in use. Free it, or pass another --port on every machine`
+    throw new Failure('failed', text, { code: error.code, cause: error })
+  })
 }
