@@ -94,7 +94,8 @@ test('the first command shows the load of a node that has recorded none so far',
   const { start, client } = await deployment('first_load')
   const node = await start('a')
   let answered = 0
-  const calls = setInterval(() => node.request(mail.echo, 'hi').then(() => answered++, String), 10)
+  const call = () => void node.request(mail.echo, 'hi').then(() => answered++, String)
+  const calls = setInterval(call, 10)
   onTestFinished(() => clearInterval(calls))
   // The calls of a node's first five seconds would still count toward its first sample.
   await expect.poll(() => answered, patiently).toBeGreaterThan(600)
