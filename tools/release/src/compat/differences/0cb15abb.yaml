@@ -32,3 +32,9 @@ differences:
       The test raises that option, reads one item, and expects the producer to fill the whole byte window.
     failures:
       - packages/messaging/test/streaming/streams.test.ts:115 > a streaming reply > applies backpressure by bytes
+  - reason: wording
+    what: >-
+      The dashboard's report of a failed node now ends with "no call to it is known to be lost". The release said that
+      "its callers report no unknown outcomes so far", which needs our term for a call whose result the caller never learns.
+    failures:
+      - apps/bazaar/test/dashboard.test.ts:41 > shows the failed node within 15 s, then no unknown outcomes, and drains another node
