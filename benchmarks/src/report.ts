@@ -6,7 +6,7 @@ import { comparedWith } from './cases.ts'
 import { chartOf } from './chart.ts'
 import { clusterPage } from './cluster-page.ts'
 import { everydayPage, everydaySummary } from './everyday/pages.ts'
-import { type Run, savedRuns } from './everyday/runs.ts'
+import { latestByProcessor, type Run, savedRuns } from './everyday/runs.ts'
 import { headlinePage, headlineSummary } from './headline.ts'
 import { jobsPage, jobsSummary } from './jobs/jobs-page.ts'
 import { redisPage } from './redis/redis-page.ts'
@@ -121,8 +121,7 @@ export function saveMeasurements({ machine, cases }: Report): string {
 
 /** Replaces the tables of everyday traffic, and the coefficients of `nodosum capacity` that were fitted to it. */
 export function saveEveryday(runs: readonly Run[], costs: SparseCosts): void {
-  const comparable = runs.filter(({ machine }) => machine.cpu === runs.at(-1)?.machine.cpu)
-  replaceSection('README.md', '--render', everydayPage(comparable))
+  replaceSection('README.md', '--render', latestByProcessor(runs).map(everydayPage).join('\n\n'))
   saveSpeedTable(runs)
   writeFileSync(join(measurements, '../sparse-costs.json'), `${JSON.stringify(costs, null, 2)}\n`)
 }
@@ -143,8 +142,9 @@ export function speedTable(runs: readonly Run[], cases: readonly CaseResult[]): 
     comparedRow('peak typed requests/s, 2 processes', requests, 'NATS, untyped:', Math.max),
     comparedRow('peak jobs/s, on PostgreSQL', jobs, 'BullMQ/Redis', Math.max),
     comparedRow('jobs, 20/s: CPU ms per job', singleJobs, 'BullMQ/Redis', Math.min),
-    ...everydaySummary(runs).map(({ title, ours, theirs, failedCalls }) =>
-      comparedRow(title, [ours, theirs], 'NATS', Math.min, failedCalls),
+    ...everydaySummary(latestByProcessor(runs)[0] ?? []).map(
+      ({ title, ours, theirs, failedCalls }) =>
+        comparedRow(title, [ours, theirs], 'NATS', Math.min, failedCalls),
     ),
   ]
   return markdownTable(

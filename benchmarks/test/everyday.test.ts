@@ -10,7 +10,7 @@ import {
 import { type EverydayCase, everydayCases } from '../src/everyday/cases.ts'
 import { checkEverydayGoals } from '../src/everyday/goals.ts'
 import { everydayPage, everydaySummary } from '../src/everyday/pages.ts'
-import { type Run, savedRuns } from '../src/everyday/runs.ts'
+import { latestByProcessor, type Run, savedRuns } from '../src/everyday/runs.ts'
 import { goalBaseline } from '../src/goals.ts'
 import { savedSpeedCases, speedTable } from '../src/report.ts'
 
@@ -74,6 +74,21 @@ it('the README counts the failed calls of every case, also of one that it otherw
   )
   expect(speedTable(runs, []).split('\n').slice(2)).toEqual([
     '| one-way messages, 50 processes, 250/s: CPU ms per call | **0.9** | NATS 1.1 | 1,363 |',
+  ])
+})
+
+it('the README mixes neither processors nor versions of the code', () => {
+  const other = { ...machine, cpu: 'another processor' }
+  const runs = [
+    run('nodosum', 100, { case: 'publish-10' }),
+    run('nats', 200, { case: 'publish-10' }),
+    run('nodosum', 300, { case: 'cold-100', round: '1', version: 'b', machine: other }),
+    run('nodosum', 400, { round: '2', version: 'b' }),
+    run('nats', 500, { round: '2', version: '' }),
+  ]
+  expect(latestByProcessor(runs)).toEqual([runs.slice(3), [runs[2]]])
+  expect(speedTable(runs, []).split('\n').slice(2)).toEqual([
+    '| requests, 10 processes, 400/s: CPU ms per call | **0.4** | NATS 0.5 | 0 |',
   ])
 })
 

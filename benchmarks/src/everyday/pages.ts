@@ -21,7 +21,7 @@ const summaryFigures = {
 export function everydaySummary(
   runs: readonly Run[],
 ): { title: string; ours: string; theirs: string; failedCalls: string }[] {
-  const typical = ['request-10', 'request-100', 'publish-10']
+  const typical = ['request-10', 'cold-100', 'publish-10']
   return [...everydayCases.keys()].flatMap((name) => {
     const ours = runsOf(runs, name, 'nodosum')
     const failed = ours.filter(({ failure }) => failure !== undefined)
@@ -37,7 +37,7 @@ export function everydaySummary(
       uncounted === 0 ? total : `${total}, and ${uncounted} of ${ours.length} runs broke off`
     const workload = titleOf(ours[0].traffic)
     const figures = ['cpuUs', 'p99Ms', 'coldP99Ms'] as const
-    return figures.slice(0, name === 'request-100' ? undefined : 1).map((figure, at) => {
+    return figures.slice(0, name === 'cold-100' ? undefined : 1).map((figure, at) => {
       const { title, divisor } = summaryFigures[figure]
       const textOf = (own: readonly Run[]): string =>
         medianText(

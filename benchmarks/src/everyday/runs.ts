@@ -61,6 +61,17 @@ export function runsOf(runs: readonly Run[], name: string, subject: string): Run
   return own.filter(({ version }) => version === own.at(-1)?.version)
 }
 
+/** For each processor, the rounds of the latest code that ran on it. The processor that was measured last comes first. */
+export function latestByProcessor(runs: readonly Run[]): Run[][] {
+  return [...Map.groupBy(runs.toReversed(), ({ machine }) => machine.cpu).values()].map((own) => {
+    const latest = own.find(({ subject }) => subject === 'nodosum')?.version
+    const isOlder = ({ subject, version }: Run): boolean =>
+      subject === 'nodosum' && version !== latest
+    const olderRounds = new Set(own.filter(isOlder).map(({ round }) => round))
+    return own.filter(({ round }) => !olderRounds.has(round)).reverse()
+  })
+}
+
 export function figuresOf(runs: readonly Run[], figure: Figure): number[] {
   return runs.flatMap(({ figures }) => figures[figure] ?? [])
 }
