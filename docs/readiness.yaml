@@ -862,7 +862,7 @@ requirements:
     requirement: 100 or more nodes without degradation
     status: done
     where: benchmarks/src/everyday
-    note: "Among 100 processes on two cores, no request fails from a cold start, with or without hubs, and a call costs about as much CPU time as among 10 at the same rate per process. On a machine half as fast, a few of the first calls can time out. The cost of a publish grows with its subscribers, and the peak throughput of the shared cores falls. The load scenario few-links, which relays instead of using hubs, misses its latency limit. Not measured on more machines."
+    note: "Among 100 processes on two cores of an AMD EPYC, no request fails from a cold start, with or without hubs, and a call costs about as much CPU time as among 10 at the same rate per process. On a Xeon that is half as fast, the first seconds saturate the cores: calls time out at 150 a second, and can at 75. The cost of a publish grows with its subscribers, and the peak throughput of the shared cores falls. The load scenario few-links, which relays instead of using hubs, misses its latency limit. Not measured on more machines."
     tests: [tests/hubs/routing.test.ts, tests/hubs/faults.test.ts, tests/hubs/joining.test.ts]
     benchmarks: [cold-100, hubs-100, sparse-10, cluster-100]
   - id: 5.2.5

@@ -21,8 +21,8 @@ const summaryFigures = {
 export function everydaySummary(
   runs: readonly Run[],
 ): { title: string; ours: string; theirs: string; failedCalls: string }[] {
-  const typical = ['request-10', 'cold-100', 'publish-10']
-  return [...everydayCases.keys()].flatMap((name) => {
+  const typical = ['request-10', 'publish-10', 'cold-100']
+  return [...new Set([...typical, ...everydayCases.keys()])].flatMap((name) => {
     const ours = runsOf(runs, name, 'nodosum')
     const failed = ours.filter(({ failure }) => failure !== undefined)
     if (ours[0] === undefined || (!typical.includes(name) && failed.length === 0)) return []
