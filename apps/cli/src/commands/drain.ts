@@ -4,10 +4,10 @@ import type { AdminClient } from '../admin-client.ts'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
 import { Failure } from '../failure.ts'
 import { invocation } from '../invocation.ts'
-import { printNotice, progress, show } from '../output.ts'
+import { progress, show } from '../output.ts'
 
-/** More than one, because a report may have been collected before the drain began. */
-const undrainedReportsMax = 3
+/** More than one, because a report or a node's stats may have been collected before the drain began. */
+const reportsWithoutDrainMax = 3
 
 interface Flags extends AdminFlags {
   readonly wait: boolean
@@ -61,28 +61,27 @@ export async function drained(
 ): Promise<DrainProgress> {
   const { reportsWithFailover } = await import('../top/live-reports.ts')
   let reports = 0
-  let undrainedReports = 0
+  let reportsWithoutDrain = 0
   for await (const { nodes } of reportsWithFailover(client, signal, () => undefined)) {
-    const { state = 'left', drain: found, isAnswering } = nodes[node] ?? {}
-    // The first report may be cached from before an undrain, and so may the row of a silent node.
-    const isCurrent = ++reports > 1 && isAnswering === true
-    undrainedReports = isCurrent && found == null && state === 'alive' ? undrainedReports + 1 : 0
-    if (undrainedReports >= undrainedReportsMax) {
-      throw new Failure('failed', `${node} is no longer draining: it was undrained or restarted`)
-    }
-    if ((isCurrent && found?.isOver) || state === 'left') return { left: 0, ...found, isOver: true }
-    if (state === 'failed') throw new Failure('failed', `${node} failed while draining`)
-    if (found != null) progress(`${node} is draining: ${found.left} in flight`)
-    else if (state === 'draining' && isCurrent) {
-      printNotice(`${node} is draining, but it runs a version too old to report completion`)
-      return { left: 0, isOver: false }
-    }
+    // The first report may be cached from before the node's start or undrain.
+    if (++reports === 1) continue
+    const row = nodes[node]
+    if (row?.state === 'left') return { left: 0, ...row.drain, isOver: true }
+    if (row?.state === 'failed') throw new Failure('failed', `${node} failed while draining`)
+    // The row of a silent node may be as old as the first report.
+    if (row?.isAnswering && row.drain?.isOver) return row.drain
+    if (row?.drain != null) progress(`${node} is draining: ${row.drain.left} in flight`)
+    const showsNoDrain = row === undefined || (row.isAnswering && row.drain == null)
+    reportsWithoutDrain = showsNoDrain ? reportsWithoutDrain + 1 : 0
+    if (reportsWithoutDrain < reportsWithoutDrainMax) continue
+    // Reports keep a node that left, but omit one that crashed during its drain, since it needs no replacement.
+    if (row === undefined) throw new Failure('failed', `${node} failed while draining`)
+    throw new Failure('failed', `${node} is no longer draining: it was undrained or restarted`)
   }
   throw new Failure('unavailable', 'no node is reporting the progress of the drain')
 }
 
-function textOf(node: string, { left, isOver, stranded, stateLost }: DrainProgress): string {
-  if (!isOver) return `${node} is draining`
+function textOf(node: string, { left, stranded, stateLost }: DrainProgress): string {
   const notes: string[] = []
   if (stranded !== undefined)
     notes.push(`Jobs that wait until a node starts with its data directory: ${stranded}`)
