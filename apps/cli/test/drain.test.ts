@@ -21,13 +21,14 @@ describe('while the reports lag behind the node', () => {
   const left = { state: 'left', drain: null, isAnswering: false }
   const absent = undefined
 
-  /** Drains b through an admin port whose reports have these rows for b. */
-  async function drainWith(rows: readonly (object | undefined)[]) {
+  /** Drains b through an admin port whose reports have these rows for b. `stops` closes it afterwards. */
+  async function drainWith(rows: readonly (object | undefined)[], { stops = false } = {}) {
     const server = createServer(({ method }, response) => {
       if (method === 'POST') return void response.end('{}')
       response.writeHead(200, { 'content-type': 'text/event-stream' })
       for (const b of rows)
         response.write(`event: report\ndata: ${JSON.stringify({ by: 'a', nodes: { b } })}\n\n`)
+      if (stops) response.end(() => server.close().closeAllConnections())
     })
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
     onTestFinished(() => void server.close().closeAllConnections())
@@ -64,6 +65,14 @@ describe('while the reports lag behind the node', () => {
     expect(await drainWith(rows)).toMatchObject({
       code: 1,
       stderr: expect.stringContaining('b is no longer draining'),
+    })
+  })
+
+  test('gives up if the last reachable node stops', async () => {
+    expect(await drainWith([busy, busy], { stops: true })).toMatchObject({
+      code: 69,
+      stdout: '',
+      stderr: expect.stringContaining('no node is reporting the progress of the drain'),
     })
   })
 })

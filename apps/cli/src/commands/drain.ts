@@ -9,6 +9,9 @@ import { progress, show } from '../output.ts'
 /** More than one, because a report or a node's stats may have been collected before the drain began. */
 const reportsWithoutDrainMax = 3
 
+/** How long to look for a node that reports. There may be none, if the draining node was the only reachable one. */
+const silenceMsMax = 30_000
+
 interface Flags extends AdminFlags {
   readonly wait: boolean
 }
@@ -59,10 +62,9 @@ export async function drained(
   node: string,
   signal: AbortSignal = new AbortController().signal,
 ): Promise<DrainProgress> {
-  const { reportsWithFailover } = await import('../top/live-reports.ts')
   let reports = 0
   let reportsWithoutDrain = 0
-  for await (const { nodes } of reportsWithFailover(client, signal, () => undefined)) {
+  for await (const { nodes } of reportsUntilSilence(client, signal)) {
     // The first report may be cached from before the node's start or undrain.
     if (++reports === 1) continue
     const row = nodes[node]
@@ -79,6 +81,24 @@ export async function drained(
     throw new Failure('failed', `${node} is no longer draining: it was undrained or restarted`)
   }
   throw new Failure('unavailable', 'no node is reporting the progress of the drain')
+}
+
+async function* reportsUntilSilence(
+  client: AdminClient,
+  signal: AbortSignal,
+): AsyncGenerator<ClusterReport> {
+  const { reportsWithFailover } = await import('../top/live-reports.ts')
+  const silence = new AbortController()
+  const timer = setTimeout(() => silence.abort(), silenceMsMax)
+  const ended = AbortSignal.any([signal, silence.signal])
+  try {
+    for await (const report of reportsWithFailover(client, ended, () => undefined)) {
+      timer.refresh()
+      yield report
+    }
+  } finally {
+    clearTimeout(timer)
+  }
 }
 
 function textOf(node: string, { left, stranded, stateLost }: DrainProgress): string {
