@@ -1,7 +1,5 @@
 /** Runs one release's tests, example apps and manual programs, unchanged, on a build. */
-import { readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
-import { join } from 'node:path'
 import { checkOut } from '../../../check/src/released-api/check-out.ts'
 import { SourceTree } from '../../../check/src/source-tree.ts'
 import { pagesOf } from '../examples.ts'
@@ -10,7 +8,8 @@ import { selectPublicTests } from './public-tests.ts'
 import { runPages } from './released-pages.ts'
 import { runTests } from './released-tests.ts'
 import { replaceSources } from './replace-sources.ts'
-import { fileOf, judge, nameOf, type Outcome, parseDifferences, type Verdict } from './verdict.ts'
+import { sourceBoundTests } from './source-bound-tests.ts'
+import { fileOf, judge, nameOf, type Outcome, readDifferences, type Verdict } from './verdict.ts'
 
 export interface ReleaseCheck {
   readonly commit: string
@@ -28,17 +27,14 @@ const repeatedFilesMax = 10
 
 export async function checkRelease(check: ReleaseCheck): Promise<Verdict> {
   const { commit, checkout, build, isSelected, mayRepeat, print } = check
-  const listFile = join(import.meta.dirname, 'differences', `${commit}.yaml`)
-  const list = parseDifferences(readFileSync(listFile, 'utf8'))
+  const list = readDifferences(commit)
   checkOut(commit, checkout)
   const release = new SourceTree(checkout)
   installBuild(build, checkout)
   const { publicFiles, privateFiles } = selectPublicTests(release, replaceSources(release))
-  const tests = publicFiles.filter((file) => isSelected(file) && !(file in list.private))
+  const tests = publicFiles.filter((file) => isSelected(file) && !sourceBoundTests.has(file))
   const pages = pagesOf(release).filter(({ file }) => isSelected(file))
-  const left = [...privateFiles, ...Object.entries(list.private)].filter(([file]) =>
-    isSelected(file),
-  )
+  const left = [...privateFiles, ...sourceBoundTests].filter(([file]) => isSelected(file))
   print(
     `${commit}: ${tests.length} test files and ${pages.length} pages; ${left.length} test files are left out, because they use private code`,
   )

@@ -1,4 +1,6 @@
 /** Compares the results of a release's programs with its list of expected differences. */
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { parse } from 'yaml'
 import { z } from 'zod'
 
@@ -12,7 +14,6 @@ const reasons = [
 ] as const
 
 const listSchema = z.strictObject({
-  private: z.record(z.string(), z.string().min(1)).default({}),
   differences: z.array(
     z.strictObject({
       reason: z.enum(reasons),
@@ -23,8 +24,6 @@ const listSchema = z.strictObject({
 })
 
 export interface DifferenceList {
-  /** Test files that look public, but depend on the sources or the layout of their checkout. */
-  readonly private: Readonly<Record<string, string>>
   readonly differences: readonly { readonly reason: string; readonly failures: readonly string[] }[]
 }
 
@@ -49,6 +48,19 @@ export function parseDifferences(text: string): DifferenceList {
   const result = listSchema.safeParse(parse(text))
   if (!result.success) throw new Error(z.prettifyError(result.error))
   return result.data
+}
+
+/**
+ * Reads the list `COMMIT.yaml`. A release without that file has no differences.
+ *
+ * @throws as `parseDifferences` does
+ */
+export function readDifferences(
+  commit: string,
+  folder: string = join(import.meta.dirname, 'differences'),
+): DifferenceList {
+  const file = join(folder, `${commit}.yaml`)
+  return existsSync(file) ? parseDifferences(readFileSync(file, 'utf8')) : { differences: [] }
 }
 
 /** It includes the line, so that an entry does not excuse a failure elsewhere in the same test. */

@@ -1,7 +1,15 @@
-import { readFileSync } from 'node:fs'
-import { expect, it } from 'vitest'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
 import { lastRelease } from '../../../check/src/released-api/releases.ts'
-import { judge, nameOf, type Outcome, parseDifferences } from '../../src/compat/verdict.ts'
+import {
+  judge,
+  nameOf,
+  type Outcome,
+  parseDifferences,
+  readDifferences,
+} from '../../src/compat/verdict.ts'
 
 const listOf = (reason: string) =>
   parseDifferences(
@@ -40,7 +48,14 @@ it('rejects any other reason, and names the allowed ones', () => {
   expect(() => listOf('upgrade note')).toThrow(/wording.*added field/)
 })
 
-it('finds a valid list for the last release', () => {
-  const file = new URL(`../../src/compat/differences/${lastRelease}.yaml`, import.meta.url)
-  expect(() => parseDifferences(readFileSync(file, 'utf8'))).not.toThrow()
+it("reads a release's own list, and finds no differences for a release without one", () => {
+  const folder = mkdtempSync(join(tmpdir(), 'nodosum-differences-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  writeFileSync(join(folder, 'aaaaaaaa.yaml'), JSON.stringify(list))
+  expect(readDifferences('aaaaaaaa', folder)).toEqual(list)
+  expect(readDifferences('bbbbbbbb', folder)).toEqual({ differences: [] })
+})
+
+it('the list of the last release is valid, if there is one', () => {
+  expect(() => readDifferences(lastRelease)).not.toThrow()
 })
