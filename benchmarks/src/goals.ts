@@ -1,8 +1,9 @@
 /** The performance goals that `--judge` checks, beside everyday/goals.ts. To add one, add its cases to cases.ts and a row here. */
+import { lastRelease } from '../../tools/check/src/released-api/releases.ts'
 import { type CaseResult, median, quantile } from './statistics.ts'
 
 /** The release that the goals compare with. */
-export const goalBaseline = '0cb15abb'
+export const goalBaseline: string = lastRelease
 
 /** A floor must hold. An aim is what the project works toward; missing it fails nothing. */
 export type Goal = {

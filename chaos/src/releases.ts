@@ -5,12 +5,13 @@ import { packageFlags } from '../../tools/test-support/src/test-mode.ts'
 import type { ChildOptions } from './child.ts'
 
 export {
-  fifthRelease,
   firstRelease,
   fourthRelease,
   lastRelease,
   releasedCommits,
+  releasesFrom,
   secondRelease,
+  sixthRelease,
   thirdRelease,
 } from '../../tools/check/src/released-api/releases.ts'
 

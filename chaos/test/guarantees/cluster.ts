@@ -201,7 +201,7 @@ export class Cluster {
     const relayed = { ...cohorts, discovery, layers: isReleased ? releasedLayers : layers }
     // The nodes between the sender and the receiver are the hubs.
     const hubs = { hubs: true, relay: position > 0 && position < this.#size - 1, layers: hubLayers }
-    const hasHubs = this.setup.path === 'through a hub' && !isReleased
+    const hasHubs = this.setup.path === 'through a hub' && library.hasHubs
     const more = this.setup.path === 'relayed' ? relayed : hasHubs ? hubs : {}
     const process = await this.#start(name, library, more)
     this.limits.open(library, process.node)

@@ -4,7 +4,13 @@ import * as store from '@nodosum/store'
 import * as nodosum from 'nodosum'
 import * as state from 'nodosum/state'
 import * as rateLimit from '../../../packages/adapters/src/express-rate-limit.ts'
-import { buildRelease, secondRelease, thirdRelease } from '../../src/releases.ts'
+import {
+  buildRelease,
+  releasesFrom,
+  secondRelease,
+  sixthRelease,
+  thirdRelease,
+} from '../../src/releases.ts'
 
 /** The public API of one release. */
 export interface Library {
@@ -15,9 +21,17 @@ export interface Library {
   readonly rateLimit: typeof rateLimit | null
   /** Whether it has `job()`, with results, progress and steps. */
   readonly hasJob: boolean
+  readonly hasHubs: boolean
 }
 
-export const workspaceLibrary: Library = { nodosum, store, state, rateLimit, hasJob: true }
+export const workspaceLibrary: Library = {
+  nodosum,
+  store,
+  state,
+  rateLimit,
+  hasJob: true,
+  hasHubs: true,
+}
 
 /** Loads the build of a release beside the sources of the workspace. */
 export function releasedLibrary(commit: string): Library {
@@ -30,6 +44,7 @@ export function releasedLibrary(commit: string): Library {
     // The facade does not depend on the adapters, so their name does not resolve from there.
     rateLimit: commit === secondRelease ? null : load('../adapters/src/express-rate-limit.ts'),
     hasJob: commit !== secondRelease && commit !== thirdRelease,
+    hasHubs: commit !== sixthRelease && releasesFrom(sixthRelease).includes(commit),
   }
 }
 

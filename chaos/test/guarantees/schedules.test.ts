@@ -1,12 +1,6 @@
 /** Schedules last as long as their nodes, so their guarantees need clusters of their own. */
 import { expect, it } from 'vitest'
-import {
-  fifthRelease,
-  fourthRelease,
-  lastRelease,
-  secondRelease,
-  thirdRelease,
-} from '../../src/releases.ts'
+import { releasesFrom, secondRelease } from '../../src/releases.ts'
 import { fastForward, until, useVirtualClock } from './clock.ts'
 import { Cluster, newNameOf, type Process } from './cluster.ts'
 import { emptyDatabases } from './databases.ts'
@@ -141,7 +135,7 @@ it.for(['SQLite', 'PostgreSQL'] as const)(
     }),
 )
 
-it.for([secondRelease, thirdRelease, fourthRelease, fifthRelease, lastRelease])(
+it.for(releasesFrom(secondRelease))(
   'each tick runs once beside a node of %s',
   { timeout },
   (release) =>

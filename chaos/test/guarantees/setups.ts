@@ -1,9 +1,9 @@
 /** The set-ups in which every guarantee runs. `setups.test.ts` proves that they cover every pair. */
 import {
-  fifthRelease,
-  fourthRelease,
   lastRelease,
+  releasesFrom,
   secondRelease,
+  sixthRelease,
   thirdRelease,
 } from '../../src/releases.ts'
 
@@ -41,6 +41,22 @@ type Row = readonly [
   release?: string,
 ]
 
+function mixedOnPostgres(release: string): Row {
+  return ['mixed releases', 'HTTP/2', '3 nodes', 'PostgreSQL', 'no rules', 'encrypted', release]
+}
+
+function mixedWithHubs(release: string): Row {
+  return [
+    'mixed releases',
+    'through a hub',
+    'above connectAheadMax',
+    'PostgreSQL',
+    'no rules',
+    'plain',
+    release,
+  ]
+}
+
 /** CI runs these, which have every store and every path. */
 const ciRows: readonly Row[] = [
   ['fresh', 'QUIC', 'above connectAheadMax', 'PostgreSQL', 'no rules', 'plain'],
@@ -49,7 +65,7 @@ const ciRows: readonly Row[] = [
   ['backlog', 'relayed', 'above connectAheadMax', 'SQLite', 'rules', 'encrypted'],
   ['rolling restart', 'relayed', '3 nodes', 'no store', 'no rules', 'plain'],
   ['new names', 'HTTP/2', '3 nodes', 'PostgreSQL', 'no rules', 'plain'],
-  ['mixed releases', 'HTTP/2', '3 nodes', 'PostgreSQL', 'no rules', 'encrypted', lastRelease],
+  mixedOnPostgres(lastRelease),
 ]
 
 const releaseRows: readonly Row[] = [
@@ -78,26 +94,14 @@ const releaseRows: readonly Row[] = [
   ['new names', 'same node', '1 node', 'no store', 'rules', 'plain'],
   ['new names', 'same node', 'above connectAheadMax', 'no store', 'no rules', 'plain'],
 
-  ['mixed releases', 'QUIC', 'above connectAheadMax', 'SQLite', 'rules', 'plain', lastRelease],
-  ['mixed releases', 'relayed', '3 nodes', 'no store', 'rules', 'plain', lastRelease],
-  [
-    'mixed releases',
-    'through a hub',
-    'above connectAheadMax',
-    'PostgreSQL',
-    'no rules',
-    'plain',
-    lastRelease,
-  ],
-  ['mixed releases', 'QUIC', 'above connectAheadMax', 'SQLite', 'rules', 'plain', fifthRelease],
-  ['mixed releases', 'HTTP/2', '3 nodes', 'PostgreSQL', 'no rules', 'encrypted', fifthRelease],
-  ['mixed releases', 'relayed', '3 nodes', 'no store', 'rules', 'plain', fifthRelease],
-  ['mixed releases', 'QUIC', 'above connectAheadMax', 'SQLite', 'rules', 'plain', fourthRelease],
-  ['mixed releases', 'HTTP/2', '3 nodes', 'PostgreSQL', 'no rules', 'encrypted', fourthRelease],
-  ['mixed releases', 'relayed', '3 nodes', 'no store', 'rules', 'plain', fourthRelease],
-  ['mixed releases', 'QUIC', 'above connectAheadMax', 'SQLite', 'rules', 'plain', thirdRelease],
-  ['mixed releases', 'HTTP/2', '3 nodes', 'PostgreSQL', 'no rules', 'encrypted', thirdRelease],
-  ['mixed releases', 'relayed', '3 nodes', 'no store', 'rules', 'plain', thirdRelease],
+  ...releasesFrom(thirdRelease).flatMap((release): Row[] => [
+    ['mixed releases', 'QUIC', 'above connectAheadMax', 'SQLite', 'rules', 'plain', release],
+    ['mixed releases', 'relayed', '3 nodes', 'no store', 'rules', 'plain', release],
+  ]),
+  ...releasesFrom(thirdRelease)
+    .filter((release) => release !== lastRelease)
+    .map(mixedOnPostgres),
+  ...releasesFrom(sixthRelease).map(mixedWithHubs),
   ['mixed releases', 'QUIC', '3 nodes', 'no store', 'rules', 'plain', secondRelease],
   ['mixed releases', 'relayed', '3 nodes', 'SQLite', 'no rules', 'encrypted', secondRelease],
   ['mixed releases', 'same node', '3 nodes', 'PostgreSQL', 'no rules', 'plain', secondRelease],

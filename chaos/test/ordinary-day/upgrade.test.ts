@@ -8,7 +8,7 @@ import {
 import { type Finding, formatFinding } from '../../src/ordinary-day/judge.ts'
 import type { Backlog } from '../../src/ordinary-day/plan.ts'
 import { runRealDay } from '../../src/ordinary-day/real-day.ts'
-import { buildRelease, fifthRelease, fourthRelease, lastRelease } from '../../src/releases.ts'
+import { buildRelease, fourthRelease, releasesFrom } from '../../src/releases.ts'
 
 /**
  * The fourth release drops what still waits after its drain notice. Each of its drains therefore loses about the
@@ -45,7 +45,7 @@ function withNoise(expected: number, observed: number): number {
   return expected + 3 * Math.sqrt(expected + observed)
 }
 
-it.for([fourthRelease, fifthRelease, lastRelease])(
+it.for(releasesFrom(fourthRelease))(
   'a rolling upgrade from %s and back loses no more than deploys of that release alone',
   {
     timeout: 900_000,

@@ -6,10 +6,9 @@ import { expect, it, onTestFinished } from 'vitest'
 import { loopbackEndpoints, ProcessHarness } from '../../src/process-harness.ts'
 import {
   buildRelease,
-  fifthRelease,
   fourthRelease,
-  lastRelease,
   releaseOptions,
+  releasesFrom,
   thirdRelease,
 } from '../../src/releases.ts'
 import type {
@@ -129,7 +128,7 @@ async function setUp(commit: string) {
   return { database, harness, journal, ask, start, stop, deploy, finishAndRollBack }
 }
 
-it.for([fourthRelease, fifthRelease, lastRelease])(
+it.for(releasesFrom(fourthRelease))(
   'shares jobs, own ids, pauses and stored schedules with %s',
   {
     timeout,

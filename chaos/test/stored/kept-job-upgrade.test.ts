@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import pg from 'pg'
 import { expect, it, onTestFinished } from 'vitest'
 import { z } from 'zod'
-import { fifthRelease, fourthRelease, lastRelease } from '../../src/releases.ts'
+import { fourthRelease, releasesFrom } from '../../src/releases.ts'
 import { emptyDatabases } from '../guarantees/databases.ts'
 import { type Library, releasedLibrary, workspaceLibrary } from '../guarantees/libraries.ts'
 
@@ -14,7 +14,7 @@ const createDatabase = emptyDatabases()
 const key = randomBytes(32)
 const payloadKeys = { current: () => ({ id: 'k', secret: key }), byId: () => key }
 
-const cases = [fourthRelease, fifthRelease, lastRelease].flatMap((release) =>
+const cases = releasesFrom(fourthRelease).flatMap((release) =>
   ['SQLite', 'PostgreSQL'].map((kind) => [release, kind] as const),
 )
 

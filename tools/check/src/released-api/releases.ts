@@ -13,15 +13,18 @@ export const secondRelease = '6894512'
 export const thirdRelease = 'b3def7df'
 /** The last release without job groups and lists of kept jobs. */
 export const fourthRelease = '3039cf92'
-/** The last release in which retries stay at the front of their queue, and links of `auto` start on QUIC. */
-export const fifthRelease = 'f2c4a8b8'
+/** The last release without hubs. */
+export const sixthRelease = '0cb15abb'
 
 const changedType = 'The release 6894512 declares an object here, and the member cannot be both.'
 const ownCall = 'Required since 6894512. Only Nodosum makes this call.'
 const standardSignal =
   'Since b3def7df a source receives the standard AbortSignal, and may rely on all of it.'
 
-/** Each release adds its commit at the end. */
+/**
+ * Each release adds its commit at the end. The API check, `compat`, the chaos tests and the benchmarks' baseline
+ * follow this list. A release needs a name above only if a test treats it differently from later ones.
+ */
 export const releases: readonly Release[] = [
   {
     commit: firstRelease,
@@ -45,10 +48,22 @@ export const releases: readonly Release[] = [
   },
   { commit: thirdRelease, exceptions: {} },
   { commit: fourthRelease, exceptions: {} },
-  { commit: fifthRelease, exceptions: {} },
-  { commit: '0cb15abb', exceptions: {} },
+  { commit: 'f2c4a8b8', exceptions: {} },
+  { commit: sixthRelease, exceptions: {} },
+  { commit: '730ccf49', exceptions: {} },
 ]
 
 export const releasedCommits: readonly string[] = releases.map(({ commit }) => commit)
 /** CI compares with this release. `npm run test:release` also covers the earlier ones. */
 export const lastRelease = releasedCommits.at(-1) as string
+
+/**
+ * Returns a release and all later ones, oldest first.
+ *
+ * @throws if the commit is not in the list
+ */
+export function releasesFrom(commit: string): readonly string[] {
+  const index = releasedCommits.indexOf(commit)
+  if (index === -1) throw new Error(`${commit} is not in the list of releases`)
+  return releasedCommits.slice(index)
+}
