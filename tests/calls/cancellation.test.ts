@@ -1,6 +1,15 @@
 import { describe, expect, it } from 'vitest'
+import { z } from 'zod'
+import {
+  contract,
+  job,
+  type MessageContext,
+  request,
+  streaming,
+} from '../../packages/nodosum/src/index.ts'
 import { type Run, servers, shop } from './servers.ts'
 
+const ignore = (): void => undefined
 const reasonOf = (signal: AbortSignal): unknown => signal.reason
 const wrapped = (signal: AbortSignal): Error => new Error('query failed', { cause: signal.reason })
 const replaced = (): Error => Object.assign(new Error('canceled'), { name: 'CanceledError' })
@@ -11,7 +20,6 @@ async function waitingServers(
   waits: (run: Run) => boolean = () => true,
 ) {
   const seen = { hooked: 0, logged: 0, thrown: 0 }
-  const ignore = (): void => undefined
   const logger = {
     debug: ignore,
     info: ignore,
@@ -97,6 +105,76 @@ it('the abort of a request by its deadline is reported', async () => {
     'ERR_NODOSUM_REQUEST_TIMEOUT',
   ])
   expect(await reports(1)).toEqual([1, 1, 1])
+})
+
+it.each([
+  ['AbortSignal.timeout', (timeout: AbortSignal) => timeout],
+  ['AbortSignal.any', (timeout: AbortSignal) => AbortSignal.any([timeout])],
+])(
+  'a timeout that is given as %s is reported, and the caller gets CANCELLED',
+  async (_, combine) => {
+    const { web, cluster, failures, reports } = await waitingServers(reasonOf)
+    const timeout = new AbortController()
+    cluster.scheduler.after(20, () => timeout.abort(new DOMException('too late', 'TimeoutError')))
+    const call = () => web.request(shop.write, null, { signal: combine(timeout.signal) })
+    expect(await failures(1, call)).toEqual(['ERR_NODOSUM_CANCELLED'])
+    expect(await reports(1)).toEqual([1, 1, 1])
+  },
+)
+
+describe('a handler that passes its signal to a request which hangs', () => {
+  const front = contract('front', {
+    ask: request({ input: z.null(), output: z.unknown() }),
+    list: streaming({ input: z.null(), item: z.unknown() }),
+    work: job({ payload: z.null(), attempts: 1, handlerTimeoutMs: 200 }),
+  })
+
+  async function chain() {
+    const all = await waitingServers(reasonOf)
+    const ask = async (_: null, { node, signal }: MessageContext) =>
+      node.request(shop.write, null, { signal: AbortSignal.any([signal]), timeoutMs: 300_000 })
+    // It hides its own error, so that only the inner handler can be reported.
+    const quietly = (...call: Parameters<typeof ask>) => ask(...call).then(ignore, ignore)
+    const list = async function* (...call: Parameters<typeof ask>) {
+      yield await quietly(...call)
+    }
+    all.web.implement(front.implement({ ask: quietly, list, work: quietly }))
+    await all.cluster.advance(2_000)
+    const caller = all.cluster.node('a')
+    const calls = {
+      request: (options: object) => caller.request(front.ask, null, options),
+      stream: (options: object) =>
+        caller.stream(front.list, null, options)[Symbol.asyncIterator]().next(),
+    }
+    return { ...all, calls, caller }
+  }
+
+  it.each(['request', 'stream'] as const)(
+    'has it reported when its own %s times out',
+    async (kind) => {
+      const { calls, failures, reports } = await chain()
+      await failures(1, () => calls[kind]({ timeoutMs: 200 }))
+      expect(await reports(1)).toEqual([1, 1, 1])
+    },
+  )
+
+  it('has it reported when its job times out', async () => {
+    const { web, cluster, reports } = await chain()
+    await cluster.run(web.enqueue(front.work, null))
+    // The job's own timeout is reported on `web`.
+    expect(await reports(1)).toEqual([2, 2, 1])
+  })
+
+  it.each(['request', 'stream'] as const)(
+    'stays silent when the visitor of its %s leaves',
+    async (kind) => {
+      const { calls, cluster, failures, reports } = await chain()
+      const visitor = new AbortController()
+      cluster.scheduler.after(200, () => visitor.abort())
+      await failures(1, () => calls[kind]({ signal: visitor.signal }))
+      expect(await reports(1)).toEqual([0, 0, 0])
+    },
+  )
 })
 
 it('the abort of a request by a lost session is reported', async () => {

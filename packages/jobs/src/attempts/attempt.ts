@@ -15,6 +15,7 @@ import { hashText, type TimerHandle } from '@nodosum/kernel'
 import type { JobTerms } from '@nodosum/kernel/internal'
 import { isThenable, within } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node'
+import { overdueReason } from '@nodosum/kernel/node/internal'
 import { described } from '@nodosum/kernel/options'
 import {
   done,
@@ -168,14 +169,14 @@ export class Attempt implements ArrivedJob {
   }
 
   /** Aborts the signal. The attempt ends when the handler does. */
-  abort(): void {
+  abort(reason?: Error): void {
     const { drain } = this.#dependencies
     const steps = drain.isOver && !this.#areStepsOver ? this.#steps : null
     void steps?.failures.setMoving(true)
     // A pending timer would keep the process of a closed node alive.
     if (drain.isClosing) this.#timeout?.cancel()
     const { signal } = this
-    inRootContext(() => this.#controller?.abort())
+    inRootContext(() => this.#controller?.abort(reason))
     // The process is about to exit, so the handler's `catch` and `finally` cannot wait for the steps.
     steps?.interrupt(signal.reason)
   }
@@ -216,7 +217,7 @@ export class Attempt implements ArrivedJob {
     this.#timeout = this.#dependencies.scheduler.after(timeoutMs, () => {
       const message = `the handler timed out after ${timeoutMs} ms (handlerTimeoutMs)`
       reject(Object.assign(new Error(message), { name: 'TimeoutError' }))
-      this.abort()
+      this.abort(overdueReason())
     })
     return promise.finally(() => this.#timeout?.cancel())
   }

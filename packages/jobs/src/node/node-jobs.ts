@@ -24,6 +24,7 @@ import { stuckJobProblems } from '../stats/stuck-jobs.ts'
 import { HandlerWaits } from '../waiters/handler-waits.ts'
 import { type JobChannel, withLoopback } from '../workers/job-channel.ts'
 import { LeavingWorkers } from '../workers/leaving-workers.ts'
+import { PoolUsers } from '../workers/pool-users.ts'
 import { workerStatus } from '../workers/worker-status.ts'
 import { JobControl } from './job-control.ts'
 import { JobEvents } from './job-events.ts'
@@ -37,6 +38,7 @@ import { StoreQueries } from './store-queries.ts'
 export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
   readonly stored: NodeStore<Call, Letter>
   readonly workers: NodeWorkers
+  readonly poolUsers: PoolUsers
   readonly running: RunningJobs
   readonly drain: WorkerDrain
   readonly keys: JobKeys
@@ -91,11 +93,17 @@ export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
       ),
     })
     const events: JobEvents = new JobEvents(host, stored, lastResort)
+    const poolUsers = new PoolUsers({
+      queues: () => stored.store?.queues,
+      mayHoldBack: (queue) => {
+        const handlers = host.handlersOf(queue)
+        return handlers?.isRunning === true && handlers.hasOwnLimit !== true
+      },
+    })
     const workers = new NodeWorkers({
       ...{ ...host, lastResort, isLeaving },
       registers: () => stored.registers(),
-      poolWaitMs: (application) =>
-        stored.store?.queues.poolWaitMsBehind?.(application, HandlerWaits.applicationOfCaller) ?? 0,
+      poolWaitMs: (application) => poolUsers.waitMsBehind(application),
     })
     const outputs = { channel: loopback, results: events.results }
     const running = new RunningJobs({
@@ -132,6 +140,7 @@ export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
     this.#reservations = reservations
     this.stored = stored
     this.workers = workers
+    this.poolUsers = poolUsers
     this.running = running
     this.drain = drain
     this.keys = new JobKeys({ ...outputs, scheduler, reservations, stored })
@@ -154,10 +163,12 @@ export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
 
   /** Runs an attempt that `running.create` has made. */
   run(attempt: Attempt, payload: unknown, work: Work): Attempt['ending'] {
-    if (attempt.terms === null || !this.#needsContext(attempt.application))
-      return this.running.run(attempt, payload, work)
-    const handle = (): unknown => HandlerWaits.track(attempt, this.#host.scheduler, work.handle)
-    return this.running.run(attempt, payload, { ...work, handle })
+    if (attempt.terms === null) return this.running.run(attempt, payload, work)
+    const charged = this.poolUsers.chargedTo(attempt.application, work.handle)
+    const handle = this.#canBeAwaited(attempt.application)
+      ? (): unknown => HandlerWaits.track(attempt, this.#host.scheduler, charged)
+      : charged
+    return this.running.run(attempt, payload, handle === work.handle ? work : { ...work, handle })
   }
 
   health(): HealthCheck[] {
@@ -202,10 +213,9 @@ export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
     return this.stored.close()
   }
 
-  /** Only jobs that can be awaited, or held back for a connection pool, pay for an async context. */
-  #needsContext(application: string): boolean {
+  /** Only jobs that can be awaited pay for the async context that finds a blocked queue. */
+  #canBeAwaited(application: string): boolean {
     const handlers = this.#host.handlersOf(application)
-    if (this.stored.sharedId !== null && handlers?.hasOwnLimit !== true) return true
     for (const { keepMs } of handlers?.methods.values() ?? []) if (keepMs) return true
     return false
   }

@@ -78,7 +78,7 @@ function completeQueues(queues: JobQueues | undefined): JobStore['queues'] {
     get unclaimingIds() {
       return queues?.unclaimingIds ?? []
     },
-    poolWaitMsBehind: (...given) => queues?.poolWaitMsBehind?.(...given) ?? 0,
+    poolWaitMsBehind: (...given) => queues?.poolWaitMsBehind?.(...given) ?? null,
     ...methodsOf<Omit<JobStore['queues'], 'poolWaitMsBehind'>, JobQueues>(queues)({
       poll: unavailable,
       cancel: unavailable,

@@ -39,12 +39,6 @@ export class HandlerWaits {
     return current.run(waits, run)
   }
 
-  /** Returns the application whose job is making the current call, or null. */
-  static readonly applicationOfCaller = (): string | null => {
-    const waits = current.getStore()
-    return waits === undefined ? null : waits.#application
-  }
-
   /** Returns null unless the caller is a job of this application. */
   static ofCaller(application: string): HandlerWaits | null {
     const waits = current.getStore()

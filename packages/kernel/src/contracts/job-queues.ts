@@ -44,12 +44,12 @@ export interface JobQueues {
   readonly unclaimingIds?: readonly string[]
   /**
    * How long the waiting queries of an application's jobs delay a new query, in the connection pool that the store
-   * shares with the app.
+   * shares with the app. Null until that pool has had a waiter: the store then needs no answer from the callback.
    *
-   * @param applicationOfCaller names the application whose job is making the current call, or returns null
+   * @param applicationOfCaller names the application whose job has caused the current call, or returns null
    * @internal
    */
-  poolWaitMsBehind?(application: string, applicationOfCaller: () => string | null): number
+  poolWaitMsBehind?(application: string, applicationOfCaller: () => string | null): number | null
   /**
    * Makes due jobs ready, moves lapsed claims to `lost` and expired jobs to `unrouted`.
    *

@@ -1,7 +1,7 @@
 import { ByteReader, NodosumError } from '@nodosum/kernel'
 import type { PayloadLimits } from '@nodosum/kernel/codec'
 import type { Session } from '../ports.ts'
-import { decodeHeaders, timestampBytesMax } from '../wire/envelope.ts'
+import { decodeHeaders, timestampBytesMax, withQueue } from '../wire/envelope.ts'
 import { envelopeBytesMax } from '../wire/message-frames.ts'
 
 /** The maximum size of a frame body sent to a peer. */
@@ -57,6 +57,18 @@ export function fitsTimestamp(
   bytesMax: number,
 ): boolean {
   return !isTooLarge(payloadBytes, (headers?.length ?? 0) + timestampBytesMax, bytesMax)
+}
+
+/** Adds the queue that has caused a call to its headers. A call of nearly the maximum size is sent without it. */
+export function withQueueIfItFits(
+  payloadBytes: number,
+  headers: Uint8Array | null,
+  queue: string | null,
+  bytesMax: number,
+): Uint8Array | null {
+  if (queue === null) return headers
+  const longer = withQueue(headers, queue)
+  return fitsTimestamp(payloadBytes, longer, bytesMax) ? longer : headers
 }
 
 /** Whether a payload and its headers exceed one frame. */

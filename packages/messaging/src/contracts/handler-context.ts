@@ -8,6 +8,7 @@ import type {
 } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 import { inRootContext } from '@nodosum/kernel/node'
+import { overdueReason } from '@nodosum/kernel/node/internal'
 import { messageIdPrefix } from '../base/message-id.ts'
 import { shareClass } from '../base/shared-class.ts'
 import type { OutboxPort } from '../base/stored-call.ts'
@@ -120,6 +121,12 @@ export function originOf(
   }
 }
 
+type Abort = 'aborted' | 'overdue'
+
+function reasonFor(how: Abort): Error | undefined {
+  return how === 'overdue' ? overdueReason() : undefined
+}
+
 /** Implements `MessageContext`. The abort signal is created lazily. */
 export class HandlerContext implements MessageContext {
   /** The time that the call had left when it arrived. @internal */
@@ -137,8 +144,8 @@ export class HandlerContext implements MessageContext {
     readonly undo?: (() => Promise<void>) | undefined
   }
   readonly #sequence: number
-  /** Set to `'aborted'` if the call is aborted before `signal` is read, which saves a separate flag. */
-  #controller: AbortController | 'aborted' | null = null
+  /** A word if the call is aborted before `signal` is read, which saves a separate flag and the reason's stack trace. */
+  #controller: AbortController | Abort | null = null
   #calls: HandlerCalls | null = null
 
   constructor(
@@ -274,9 +281,9 @@ export class HandlerContext implements MessageContext {
 
   get signal(): AbortSignal {
     const known = this.#controller
-    if (known !== null && known !== 'aborted') return known.signal
+    if (known !== null && typeof known !== 'string') return known.signal
     const controller = new AbortController()
-    if (known === 'aborted') controller.abort()
+    if (known !== null) controller.abort(reasonFor(known))
     this.#controller = controller
     return controller.signal
   }
@@ -299,12 +306,12 @@ export class HandlerContext implements MessageContext {
 
   get aborted(): boolean {
     const controller = this.#controller
-    return controller === 'aborted' || controller?.signal.aborted === true
+    return typeof controller === 'string' || controller?.signal.aborted === true
   }
 
   /** @param isAborted false if the sender has exited in good order, which cancels no message @internal */
   sessionEnded(isAborted: boolean): void {
-    if (isAborted) this.abort()
+    if (isAborted) this.abandon()
   }
 
   /** Aborts a call whose outcome the caller no longer wants. @internal */
@@ -313,10 +320,19 @@ export class HandlerContext implements MessageContext {
     this.abort()
   }
 
+  /** Aborts a call whose deadline has passed or whose session is lost. The calls that it awaits may hang. @internal */
+  abandon(): void {
+    this.#abort('overdue')
+  }
+
   abort(): void {
+    this.#abort('aborted')
+  }
+
+  #abort(how: Abort): void {
     const controller = this.#controller
-    if (controller === null) this.#controller = 'aborted'
-    else if (controller !== 'aborted') inRootContext(() => controller.abort())
+    if (controller === null) this.#controller = how
+    else if (typeof controller !== 'string') inRootContext(() => controller.abort(reasonFor(how)))
   }
 }
 shareClass(HandlerContext, 'handler-context')

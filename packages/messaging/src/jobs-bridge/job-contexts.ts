@@ -1,4 +1,5 @@
 import type { Attempt } from '@nodosum/jobs/internal'
+import { overdueReason } from '@nodosum/kernel/node/internal'
 import { HandlerContext, type Origin } from '../contracts/handler-context.ts'
 import type { JobAttempt, JobContext } from '../contracts/job-context.ts'
 import type { JobMethod } from '../contracts/method.ts'
@@ -49,10 +50,14 @@ export class AttemptContext extends HandlerContext {
     this.#attempt.abort()
   }
 
+  override abandon(): void {
+    this.#attempt.abort(overdueReason())
+  }
+
   /** A job that does not outlive its session will be delivered again, however that has ended. */
   override sessionEnded(isAborted: boolean): void {
     if ((isAborted || this.isDurable) && !this.#running.outlivesSession(this.messageId))
-      this.abort()
+      this.abandon()
   }
 }
 

@@ -11,7 +11,13 @@ import { errorOf, laneError, limitReached, neverSent, withoutStack } from '../ba
 import { messagingLimit } from '../base/limit.ts'
 import { messageIdPrefix } from '../base/message-id.ts'
 import { payloadView } from '../base/payload-view.ts'
-import { fitsFrame, fitsTimestamp, type SizeLimit, tooLarge } from '../base/size-limit.ts'
+import {
+  fitsFrame,
+  fitsTimestamp,
+  type SizeLimit,
+  tooLarge,
+  withQueueIfItFits,
+} from '../base/size-limit.ts'
 import { isWithdrawable, notSent, withdraw } from '../base/withdrawal.ts'
 import type { Environment } from '../environment/environment.ts'
 import { AdaptiveThrottle, throttleFromPerSecond } from '../policy/adaptive-throttle.ts'
@@ -35,6 +41,8 @@ export interface Attempt extends TimedCall {
   timeoutMs: number
   /** Whether the caller is a handler. */
   readonly isNested: boolean
+  /** The queue whose job has caused the request, if that is being tracked. */
+  readonly queue: string | null
   /** The contract method, or null for an untyped call. */
   readonly method: string | null
   /** When the first attempt began. */
@@ -134,13 +142,14 @@ export class OutboundRequests {
   request(
     attempt: Attempt,
     payload: EncodedPayload,
-    given: Uint8Array | null,
+    own: Uint8Array | null,
     nowMs: number,
     overdueMs: number = attempt.timeoutMs,
   ): NodosumError | null {
     if (this.#throttles.size > 0 && this.#isThrottled(attempt, nowMs)) return this.#throttled()
     const { lane } = this
     const { bytes, cbor } = payload
+    const given = withQueueIfItFits(bytes.length, own, attempt.queue, this.#limit.bytesMax)
     const sharesTimestamp = nowMs < this.#timestampDueMs
     const hasTimestamp =
       !sharesTimestamp && fitsTimestamp(bytes.length, given, this.#limit.bytesMax)
@@ -276,9 +285,10 @@ export class OutboundRequests {
     this.#channel.clock.answered(sentMs, this.#clock.nowMs())
   }
 
-  /** Cancels an attempt, unless it has ended. */
-  cancel(attempt: Attempt, error: NodosumError): void {
-    if (this.#pending.take(attempt.sequence) !== null) this.#cancelAtPeer(attempt, error)
+  /** Cancels an attempt, unless it has ended. @param isUnwanted false if the caller has only run out of time */
+  cancel(attempt: Attempt, error: NodosumError, isUnwanted: boolean): void {
+    if (this.#pending.take(attempt.sequence) !== null)
+      this.#cancelAtPeer(attempt, error, isUnwanted)
   }
 
   refuseAfter(last: number, error: NodosumError): void {
@@ -368,9 +378,9 @@ export class OutboundRequests {
     this.#cancelAtPeer(attempt, error)
   }
 
-  #cancelAtPeer(attempt: Attempt, error: NodosumError): void {
+  #cancelAtPeer(attempt: Attempt, error: NodosumError, isUnwanted = false): void {
     this.#counters.unknown += 1
-    this.#channel.cancel(this.lane.stream, attempt.sequence, error.code === 'ERR_NODOSUM_CANCELLED')
+    this.#channel.cancel(this.lane.stream, attempt.sequence, isUnwanted)
     attempt.failed(error)
   }
 }

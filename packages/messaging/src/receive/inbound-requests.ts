@@ -33,7 +33,10 @@ const contextBytes = 512
 const admittedMax = 131_072
 
 type InboundRequestsDependencies = AdmissionDependencies &
-  Pick<Environment, 'codec' | 'outbox' | 'keyed' | 'messageBytesMax' | 'scheduler' | 'tracing'>
+  Pick<
+    Environment,
+    'codec' | 'outbox' | 'keyed' | 'messageBytesMax' | 'scheduler' | 'tracing' | 'poolUsers'
+  >
 
 interface Arrival {
   readonly sequence: number
@@ -308,6 +311,8 @@ export class InboundRequests {
     if (envelope.idempotencyKey !== null) {
       handler = this.deps.keyed.once('request', envelope, handler)
     }
+    if (envelope.queue !== undefined)
+      handler = this.deps.poolUsers.chargedTo(envelope.queue, handler)
     const request = new InboundRequest(
       this,
       handler,
@@ -334,7 +339,7 @@ export class InboundRequests {
   cancel(sequence: number, isUnwanted: boolean): void {
     const context = this.#admitted.get(sequence)?.context
     if (isUnwanted) context?.cancel()
-    else context?.abort()
+    else context?.abandon()
     const isAhead = sequence > this.#arrived && this.#cancelledAhead.size < admittedMax
     if (isAhead) this.#cancelledAhead.add(sequence)
   }
@@ -349,7 +354,7 @@ export class InboundRequests {
   }
 
   closed(): void {
-    for (const { context } of this.#admitted.all()) context.abort()
+    for (const { context } of this.#admitted.all()) context.abandon()
   }
 
   /** Rejects a request without running its handler. */

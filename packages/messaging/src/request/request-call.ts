@@ -6,6 +6,7 @@ import {
   type Tracing,
 } from '@nodosum/kernel'
 import { type EncodedPayload, isOwnedPayload } from '@nodosum/kernel/codec'
+import { isTimeoutReason } from '@nodosum/kernel/node/internal'
 import { checkRequest } from '../base/call-checks.ts'
 import type { RequestOptions } from '../base/call-options.ts'
 import type { CallingHandler } from '../base/calling-handler.ts'
@@ -74,7 +75,7 @@ export function performRequest(
 }
 
 type RequestDependencies = AttemptsDependencies &
-  Pick<Environment, 'memory' | 'tracing' | 'canary' | 'self' | 'drain' | 'view'>
+  Pick<Environment, 'memory' | 'tracing' | 'canary' | 'self' | 'drain' | 'view' | 'poolUsers'>
 
 /**
  * A request and its attempts, of which at most two overlap. If a session exists, the first attempt is sent before `begin` returns.
@@ -82,6 +83,7 @@ type RequestDependencies = AttemptsDependencies &
  */
 class Request implements AttemptOwner, Waiting {
   readonly isNested: boolean
+  readonly queue: string | null
   readonly #call: RequestCall
   readonly #to: Target
   readonly #options: RequestOptions | undefined
@@ -119,6 +121,7 @@ class Request implements AttemptOwner, Waiting {
     const { requestTimeoutMs } = handlers.policy.settings
     this.#call = call
     this.isNested = this.#caller !== null || (deps.drain.isFollowUp && !handlers.policy.isControl)
+    this.queue = handlers.policy.isControl ? null : deps.poolUsers.queueOfCaller()
     const key = call.options?.idempotencyKey
     this.#to = copiedTarget(key === undefined ? call.to : targetWithKey(call.to, key))
     this.#options = copiedOptions(call.options)
@@ -263,7 +266,7 @@ class Request implements AttemptOwner, Waiting {
     const message = `${node} did not reply within ${Math.round(nowMs - attempt.sentMs)} ms`
     const error = new NodosumError('ERR_NODOSUM_REQUEST_TIMEOUT', message, { details: { node } })
     // One key must not run on two nodes, so its attempt at the failed node ends first.
-    if (hasKey) return lane.cancel(attempt, error)
+    if (hasKey) return lane.cancel(attempt, error, false)
     this.#firstId ??= lane.idOf(attempt.sequence)
     this.#trace?.retried(attempts.asked.length + 1, node, tracedFailure(error))
     this.#handlers.policy.hedges.total += 1
@@ -273,7 +276,8 @@ class Request implements AttemptOwner, Waiting {
 
   /** Abort listener for the caller's signal. An attempt that waits for its session listens itself. */
   handleEvent(): void {
-    this.#current.lane?.cancel(this.#current, cancelled('request'))
+    const isUnwanted = !isTimeoutReason(this.signal?.reason)
+    this.#current.lane?.cancel(this.#current, cancelled('request'), isUnwanted)
   }
 
   /** Chooses a node and finds the lane to it. */
@@ -373,7 +377,7 @@ class Request implements AttemptOwner, Waiting {
     rival.count?.(isOvertaken ? 'ERR_NODOSUM_REQUEST_TIMEOUT' : 'ERR_NODOSUM_SHUT_DOWN')
     if (rival.lane === null) return
     this.#retries().asked.push(node)
-    rival.lane.cancel(rival, error)
+    rival.lane.cancel(rival, error, true)
     if (!isOvertaken) return
     this.#retries().hedgeWon()
     if (node === winner.node) return

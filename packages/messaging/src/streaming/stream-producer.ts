@@ -86,7 +86,7 @@ export class StreamProducer {
     const deadlineMs = this.#context.allowedMs
     if (deadlineMs !== null) {
       this.#deadline = this.#deps.scheduler.after(deadlineMs, () => {
-        this.stop(refusal('ERR_NODOSUM_REQUEST_TIMEOUT', "the stream's deadline has passed"))
+        this.abandon(refusal('ERR_NODOSUM_REQUEST_TIMEOUT', "the stream's deadline has passed"))
       })
     }
     try {
@@ -118,8 +118,14 @@ export class StreamProducer {
 
   /** Handles a STOP frame. */
   consumerStopped(): void {
-    if (!this.#isOver && !this.#isLate()) this.#context.cancel()
+    if (this.#isLate()) return this.abandon(null)
+    if (!this.#isOver) this.#context.cancel()
     this.stop(null)
+  }
+
+  /** Stops a handler whose deadline has passed or whose session is lost. */
+  abandon(failure: Failure | null): void {
+    this.stop(failure, true)
   }
 
   /** The consumer's timer usually fires first, so a timeout arrives as a late STOP frame. */
@@ -129,11 +135,12 @@ export class StreamProducer {
   }
 
   /** Stops the handler. @param failure the error sent to the consumer, or null if the consumer is gone */
-  stop(failure: Failure | null): void {
+  stop(failure: Failure | null, isOverdue = false): void {
     if (this.#isOver) return
     this.#isOver = true
     if (failure !== null) this.#host.end(failure)
-    this.#context.abort()
+    if (isOverdue) this.#context.abandon()
+    else this.#context.abort()
     this.resume()
     // A handler that is in an `await` notices the stop through its abort signal, or at its next `yield`.
     const iterator = this.#iterator

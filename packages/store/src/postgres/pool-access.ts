@@ -3,7 +3,7 @@ import { withoutTracing } from '@nodosum/kernel/node/internal'
 import { withDeadline } from './deadline.ts'
 import { cancelAndWait, type OverdueStatement, unlessSilent } from './overdue-statements.ts'
 import { copyOf, type Pool, type PoolClient } from './pg-pool.ts'
-import { connectUncounted, waitersOf } from './pool-waiters.ts'
+import { connectUncounted, countWaiters, waitersChargedTo } from './pool-waiters.ts'
 import { postgresError, sqlStateOf, storeFailed } from './postgres-errors.ts'
 import { runSql } from './sql-client.ts'
 
@@ -73,9 +73,11 @@ export class PoolAccess {
     return `the pool has no free connection${reason && `, and a spare one was refused (${reason})`}`
   }
 
-  /** Estimates how long one owner's waiting queries make a new query wait for a connection. */
-  waitMsBehind(owner: string, ownerOfCaller: () => string | null): number {
-    const waiters = waitersOf(this.#pool, owner, ownerOfCaller)
+  /** Estimates how long one owner's waiting queries make a new query wait for a connection. Null until the pool has had a waiter. */
+  waitMsBehind(owner: string, ownerOfCaller: () => string | null): number | null {
+    if (this.isFull && this.#pool.waitingCount > 0) countWaiters(this.#pool, ownerOfCaller)
+    const waiters = waitersChargedTo(this.#pool, owner)
+    if (waiters === null) return null
     if (!this.isFull) return 0
     let msPerWaiter = this.#msPerWaiter
     for (const request of this.#requests) msPerWaiter = Math.max(msPerWaiter, paceOf(request))

@@ -94,9 +94,9 @@ export class PostgresConnection {
     }
   }
 
-  /** Zero unless the client is a `pg.Pool`. */
-  poolWaitMsBehind(owner: string, ownerOfCaller: () => string | null): number {
-    return this.#pool?.waitMsBehind(owner, ownerOfCaller) ?? 0
+  /** Null unless the client is a `pg.Pool` that has had a waiter. */
+  poolWaitMsBehind(owner: string, ownerOfCaller: () => string | null): number | null {
+    return this.#pool?.waitMsBehind(owner, ownerOfCaller) ?? null
   }
 
   /** Set while a statement is overdue because it is waiting for the pool, and shortly after a starved pool or a rejected write. */

@@ -98,7 +98,7 @@ export class PostgresQueues implements JobQueues {
     })
   }
 
-  poolWaitMsBehind(application: string, applicationOfCaller: () => string | null): number {
+  poolWaitMsBehind(application: string, applicationOfCaller: () => string | null): number | null {
     return this.#store.connection.poolWaitMsBehind(application, applicationOfCaller)
   }
 
