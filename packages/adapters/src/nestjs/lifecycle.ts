@@ -4,6 +4,7 @@ import type { DrainOptions, Node } from 'nodosum'
 import { attachHandlers } from './attach-handlers.ts'
 import { watchBootstrap } from './hook-order.ts'
 import { Shutdown } from './shutdown.ts'
+import { failTerminusProbes } from './terminus-probe.ts'
 
 interface LifecycleOptions {
   readonly drain: Omit<DrainOptions, 'server'>
@@ -71,7 +72,9 @@ export class Lifecycle {
   }
 
   drain(): Promise<void> {
-    this.#shutdown ??= new Shutdown(this.#node, {
+    if (this.#shutdown !== undefined) return this.#shutdown.handlersEnded
+    failTerminusProbes(this.#others)
+    this.#shutdown = new Shutdown(this.#node, {
       ...this.#options.drain,
       http: this.#http.httpAdapter?.getHttpServer(),
       mayDelay: this.#others
