@@ -347,6 +347,11 @@ const events = {
   'snapshot.failed': { levels: ['error'], meaning: 'The membership file could not be saved.' },
   'snapshot.saved': { levels: ['info'], meaning: 'Saving the membership file works again.' },
   'snapshot.unusable': { levels: ['warn'], meaning: 'The membership file cannot be used.' },
+  'state.discarded': {
+    levels: ['warn'],
+    meaning:
+      'A callback of `state.use` threw, so its entry was discarded. At most one line in 10 s for each application; `count` is the number since the last.',
+  },
   'state.lost': {
     levels: ['warn'],
     meaning: 'State per key could not be handed over, so its new owner loads it again.',

@@ -28,7 +28,7 @@ export interface MessageContext extends DeclaredLocals {
   readonly messageId: string
   readonly application: string
   readonly lane: string
-  /** Aborts when the sender cancels, the deadline passes or the node closes. A sender's orderly exit does not abort a message. */
+  /** Aborts when the sender cancels, the deadline passes or the node closes. A sender's orderly exit does not abort a message, and a callback of `state.use` delays the abort. */
   readonly signal: AbortSignal
   /** Milliseconds from now until the request's deadline, and at least 1; null for a message. */
   readonly deadlineMs: number | null
@@ -135,6 +135,8 @@ export class HandlerContext implements MessageContext {
   declare readonly arrivedMs: number
   /** Whether the caller's cancellation has aborted the call. Only declared, because few calls have it. @internal */
   declare isCancelled?: boolean
+  /** Set while aborts must wait. It takes each over, with the function that delivers it. @internal */
+  declare holdAbort?: ((abort: () => void) => void) | undefined
   /** The handler's trace. Null if tracing is off. */
   trace: HandlerTrace | null = null
   readonly #origin: Origin
@@ -329,7 +331,20 @@ export class HandlerContext implements MessageContext {
     this.#abort('aborted')
   }
 
+  /** Gives an aborted call a fresh signal. The returned function aborts that too, and restores the old one. @internal */
+  suspendAbort(): () => void {
+    const aborted = this.#controller
+    this.#controller = null
+    return () => {
+      const fresh = this.#controller
+      this.#controller = aborted
+      if (fresh !== null && typeof fresh !== 'string')
+        inRootContext(() => fresh.abort(this.signal.reason))
+    }
+  }
+
   #abort(how: Abort): void {
+    if (this.holdAbort !== undefined) return this.holdAbort(() => this.#abort(how))
     const controller = this.#controller
     if (controller === null) this.#controller = how
     else if (typeof controller !== 'string') inRootContext(() => controller.abort(reasonFor(how)))

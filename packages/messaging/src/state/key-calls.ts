@@ -58,6 +58,8 @@ interface KeyCallsDependencies {
   /** Describes what a `claiming` key is waiting for. */
   obstacle(key: string): string
   borrow(call: MovedCall): void
+  /** Is told why an entry is discarded. */
+  discarded(error: unknown): void
 }
 
 /** Runs the calls of each key one at a time, in order of arrival. */
@@ -213,7 +215,7 @@ export class KeyCalls {
         call.resolve(result)
       },
       (error) => {
-        if (!keepsEntry(error)) this.#discard(entry)
+        if (!keepsEntry(error)) this.#discard(entry, error)
         this.#release(call, entry, handle)
         call.reject(error)
       },
@@ -228,13 +230,14 @@ export class KeyCalls {
     try {
       if (!isDeleted && !entry.isStale) table.expiry?.set(entry, table.expiry.timeOf(value))
     } catch (error) {
-      this.#discard(entry)
+      this.#discard(entry, error)
       call.reject(error)
     }
     table.unlock(entry)
   }
 
-  #discard(entry: Entry): void {
+  #discard(entry: Entry, error: unknown): void {
+    this.#deps.discarded(error)
     if (!entry.isStale) this.discarded += 1
     this.#deps.table.invalidate(entry)
   }

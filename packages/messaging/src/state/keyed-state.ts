@@ -86,7 +86,7 @@ export function keyedState<T>(options: KeyedStateOptions<T>): KeyedState<T> {
       const call = context as HandlerContext
       const start = (entry: StateEntry<unknown>): R | Promise<R> => {
         started.add(context)
-        return run(entry as StateEntry<T>)
+        return state.aborts.run(call, () => run(entry as StateEntry<T>)) as R | Promise<R>
       }
       return await state.use(key, start, {
         isPatient: () => state.isPlainMessage(call),

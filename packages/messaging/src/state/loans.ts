@@ -32,6 +32,7 @@ interface LoansDependencies {
   readonly use: LocalState<unknown>['use']
   load(key: string): unknown
   isClosed(): boolean
+  discarded(error: unknown): void
 }
 
 /**
@@ -120,7 +121,9 @@ export class Loans {
       const result = await call.run(entry)
       settle = () => call.resolve(result)
     } catch (error) {
-      if (!isLoaded || !keepsEntry(error)) entry.delete()
+      const isDiscarded = isLoaded && !keepsEntry(error)
+      if (isDiscarded) this.#deps.discarded(error)
+      if (isDiscarded || !isLoaded) entry.delete()
       settle = () => call.reject(error)
     }
     const reply = { hasRun: true, ...(!entry.isDeleted && handover.pack(key, entry.value)) }

@@ -8,6 +8,8 @@ import { checkKey } from '../base/rule-checks.ts'
 import type { HandlerContext } from '../contracts/handler-context.ts'
 import { rendezvousOwner } from '../routing/rendezvous.ts'
 import { Claims } from './claims.ts'
+import { DeferredAborts } from './deferred-aborts.ts'
+import { DiscardLog } from './discard-log.ts'
 import { type Entry, EntryTable } from './entry-table.ts'
 import { Expiry } from './expiry.ts'
 import { Handover } from './handover.ts'
@@ -40,6 +42,7 @@ const closePollMs = 10
 export class NodeState implements OpenState {
   readonly definition: object
   readonly local: LocalState<unknown>
+  readonly aborts: DeferredAborts
   readonly #counters: StateCounters = {
     uses: 0,
     loads: 0,
@@ -65,7 +68,7 @@ export class NodeState implements OpenState {
   constructor(definition: object, options: KeyedStateOptions<unknown>, host: StateHost) {
     const {
       application,
-      environment: { scheduler },
+      environment: { scheduler, logger },
     } = host
     if (options.onlyCallersOwn) host.environment.directory.servers?.limitToCallers(application)
     const counters = this.#counters
@@ -86,7 +89,9 @@ export class NodeState implements OpenState {
       checkPeerView: (view) => this.#staleness.checkPeerView(view),
       claimed: () => this.#calls.review(),
     })
+    const discarded = new DiscardLog(application, logger, scheduler).report
     this.definition = definition
+    this.aborts = new DeferredAborts(scheduler)
     this.#host = host
     this.#table = table
     this.#peers = peers
@@ -105,11 +110,13 @@ export class NodeState implements OpenState {
       isInDoubt: () => claims.isInDoubt,
       obstacle: (key) => claims.obstacle(key),
       borrow: (call) => this.#loans.borrow(call),
+      discarded,
     })
     this.#loans = new Loans({
       ...{ host, peers, handover, load: options.load },
       use: (key, run) => this.use(key, run, null),
       isClosed: () => this.#isClosed,
+      discarded,
     })
     this.local = {
       owner: (key) => {
@@ -254,6 +261,7 @@ export class NodeState implements OpenState {
     this.#timer.cancel()
     this.#claims.close()
     this.#calls.close()
+    this.aborts.close()
   }
 
   #status(key: string): KeyStatus {

@@ -24,6 +24,7 @@ function setup(initial: KeyStatus = 'held') {
     isInDoubt: vi.fn(() => false),
     obstacle: () => 'a peer is silent',
     borrow: vi.fn(),
+    discarded: vi.fn(),
   }
   const calls = new KeyCalls(deps)
   /** Resolves with the result or the error. */
