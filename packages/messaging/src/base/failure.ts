@@ -53,6 +53,12 @@ export function inputRefused(message: string, issues: readonly string[]): ReadyF
   return new ReadyFailure(refusal('ERR_NODOSUM_PAYLOAD_INVALID', message, { data }))
 }
 
+/** Whether a receiver's schema has refused a call's input, so that its handler has not run. */
+export function isInputRefusal(error: unknown): error is NodosumError {
+  if (!isNodosumError(error, 'ERR_NODOSUM_PAYLOAD_INVALID')) return false
+  return error.details.node !== undefined && error.details.issues !== undefined
+}
+
 /** Wraps a handler error that the contract declares. */
 export class DeclaredFailure extends Error {
   readonly code: string

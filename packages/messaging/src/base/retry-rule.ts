@@ -7,6 +7,9 @@
  */
 export type RetryPolicy = 'retry' | 'other-node' | 'if-idempotent' | 'never'
 
+/** How many nodes are offered an input that they refuse. All would refuse it if its caller was deployed first. */
+export const refusalsMax = 3
+
 const policies: ReadonlyMap<string, RetryPolicy> = new Map([
   ['ERR_NODOSUM_NOT_CONNECTED', 'retry'],
   ['ERR_NODOSUM_CONNECT_TIMEOUT', 'retry'],

@@ -2,6 +2,7 @@ import { type NodeId, NodosumError, type SendingTrace, type TimerHandle } from '
 import type { EncodedPayload } from '@nodosum/kernel/codec'
 import type { StreamOptions } from '../base/call-options.ts'
 import { currentHandler, waitingFor } from '../base/current-handler.ts'
+import { isInputRefusal } from '../base/failure.ts'
 import { classifyFailure } from '../base/retry-rule.ts'
 import { hasChoice, keyOf, type Target } from '../base/target.ts'
 import { cancelled } from '../base/waits.ts'
@@ -254,5 +255,6 @@ export class StreamCall implements AsyncIterableIterator<unknown> {
 /** Whether the handler definitely did not run, so that opening the stream is safe to retry. */
 function isSafeToRetry(refusal: NodosumError): boolean {
   const retry = classifyFailure(refusal.code, false)
-  return retry === 'retry' || retry === 'other-node' || refusal.code === 'ERR_NODOSUM_NO_HANDLER'
+  const mayMoveOn = refusal.code === 'ERR_NODOSUM_NO_HANDLER' || isInputRefusal(refusal)
+  return retry === 'retry' || retry === 'other-node' || mayMoveOn
 }

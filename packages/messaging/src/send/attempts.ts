@@ -1,14 +1,15 @@
 import { fullJitter, isNodosumError, type NodeId, NodosumError } from '@nodosum/kernel'
 import {
   declaredCause,
+  isInputRefusal,
   isServerDenial,
   notConnected,
   reasonOf,
   withoutStack,
 } from '../base/failure.ts'
 import { messagingLimit } from '../base/limit.ts'
-import { classifyFailure, type RetryPolicy } from '../base/retry-rule.ts'
-import { type Avoided, hasChoice, type Target } from '../base/target.ts'
+import { classifyFailure, type RetryPolicy, refusalsMax } from '../base/retry-rule.ts'
+import { type Avoided, hasChoice, keyOf, type Target } from '../base/target.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { OutboundRequests } from '../links/outbound-requests.ts'
 import type { PeerLink } from '../links/peer-link.ts'
@@ -16,6 +17,7 @@ import { openingPatienceMs, type PeerLinks } from '../links/peer-links.ts'
 import type { ApplicationPolicy } from '../policy/application-policy.ts'
 import type { Session } from '../ports.ts'
 import { noLoad } from '../routing/node-load.ts'
+import { stateChannelOf } from '../routing/state-channel.ts'
 import { chooseNode, type RoutingDependencies } from './choose-node.ts'
 
 /** Error codes after which the handler may have run. */
@@ -23,6 +25,14 @@ const mayHaveRun: ReadonlySet<string> = new Set([
   'ERR_NODOSUM_REMOTE_ERROR',
   'ERR_NODOSUM_DELIVERY_UNKNOWN',
   'ERR_NODOSUM_CANCELLED',
+])
+
+/** These say less than an earlier refusal of the input: only that no further node took the call. */
+const foundNoNode: ReadonlySet<string> = new Set([
+  'ERR_NODOSUM_NO_TARGET',
+  'ERR_NODOSUM_NO_HANDLER',
+  'ERR_NODOSUM_NOT_CONNECTED',
+  'ERR_NODOSUM_PEER_DRAINING',
 ])
 
 /** A node that was slow to send a call elsewhere has probably paused, which says nothing about the next node. */
@@ -62,6 +72,8 @@ export class Attempts implements Avoided {
   #silent: Session | null = null
   /** The first `NO_HANDLER`, after which the call looks for a node that has the method. */
   #lacked: NodosumError | null = null
+  /** The first refusal of the input. Another node may run a release that accepts it. */
+  #refused: NodosumError | null = null
   /** The handler's error of a hedge. It is final unless the older attempt succeeds. */
   #thrown: NodosumError | null = null
   /** The handler's error of a repeat. It is final only if the first attempt does not end in time. */
@@ -108,7 +120,8 @@ export class Attempts implements Avoided {
     const { method, policy } = this.#call
     if (this.failed.has(node) && this.#links.get(node) === null) return true
     if (policy.requestRoutes.isEjected(method, node)) return true
-    // Early in a deploy, a new method is most likely on the node that calls it.
+    // Early in a deploy, a new value or method is most likely known to the node that sends it.
+    if (this.#refused !== null) return node !== this.#deps.directory.self
     return (
       this.#lacked !== null &&
       node !== this.#deps.directory.self &&
@@ -187,9 +200,12 @@ export class Attempts implements Avoided {
    * be waiting for something that has hung only once, such as a dead connection to its backend.
    */
   tryRepeat(node: NodeId): boolean {
-    const { method, policy, attemptsMax } = this.#call
+    const { to, method, policy, attemptsMax } = this.#call
     const { directory, scheduler } = this.#deps
     if (this.#isRepeated || policy.isControl || !directory.isPresent(node)) return false
+    // With state, a repeat would wait for the key that the first attempt holds, and then keep it from the next call.
+    if (keyOf(to) !== null && directory.candidates(stateChannelOf(policy.application)).length > 0)
+      return false
     if (this.#thrown !== null || this.counted + 1 >= attemptsMax) return false
     if (this.#otherThan(node) !== null || this.isOpen(node) || !policy.hedges.allows(method))
       return false
@@ -260,9 +276,10 @@ export class Attempts implements Avoided {
     if (isServerDenial(error) || (retry === 'never' && error === this.#unopened))
       return node !== null && this.#hasOtherNode(node) ? 0 : null
     if (code === 'ERR_NODOSUM_NO_HANDLER') return this.#afterNoHandler(error as NodosumError, node)
+    if (sentMs !== null && isInputRefusal(error)) return this.#afterRefusal(error, node, sentMs)
     if (retry === 'never' || (retry === 'if-idempotent' && !isIdempotent)) return null
     if (this.#lostFirst !== null || this.#thrown !== null) return null
-    if (code === 'ERR_NODOSUM_NO_TARGET' && this.#lacked !== null) return null
+    if (code === 'ERR_NODOSUM_NO_TARGET' && (this.#lacked ?? this.#refused) !== null) return null
     // A call that was not sent failed for a local reason, unless it was throttled for its target.
     const isLocal = sentMs === null && code !== 'ERR_NODOSUM_OVERLOAD'
     if (retry === 'other-node' && (isLocal || !this.#hasOtherNode(node))) return null
@@ -322,6 +339,17 @@ export class Attempts implements Avoided {
     return this.#hasOtherNode(node) ? 0 : null
   }
 
+  /** No handler has run and the search is short, so it needs neither a backoff nor a budget. */
+  #afterRefusal(error: NodosumError, node: NodeId | null, sentMs: number): 0 | null {
+    const { to, attemptsMax, endMs, policy } = this.#call
+    const nowMs = this.#deps.scheduler.nowMs()
+    const hasTime = endMs - nowMs >= Math.max(policy.settings.retryBaseMs, 2 * (nowMs - sentMs))
+    this.#refused ??= error
+    if (!hasChoice(to) || !hasTime || this.counted >= Math.min(attemptsMax, refusalsMax))
+      return null
+    return this.#hasOtherNode(node) ? 0 : null
+  }
+
   #spendRetry(isFree: boolean, nowMs: number): boolean {
     const { retries, settings } = this.#call.policy
     if (isFree) retries.retries += 1
@@ -354,13 +382,18 @@ export class Attempts implements Avoided {
       (this.ambiguous === error || !isNodosumError(error) || !mayHaveRun.has(error.code))
     )
       return this.#thrown
-    const hasNoNode = isNodosumError(error, 'ERR_NODOSUM_NO_TARGET')
-    const final = this.#withBudget(this.#combine(hasNoNode ? (this.#lacked ?? error) : error))
+    const final = this.#withBudget(this.#combine(this.#earlierCauseOf(error) ?? error))
     const lost = this.#lostFirst
     if (lost === null || !isNodosumError(final)) return final
     const ended = lost.isPeerAway ? 'exited' : 'may have exited'
     const why = `the process of ${lost.peer} ${ended} while handling this request`
     return notRetried(final, why, { ended: lost.peer })
+  }
+
+  /** Returns the rejection that made the call look for another node, if that search has failed. */
+  #earlierCauseOf(error: unknown): NodosumError | null {
+    if (!isNodosumError(error) || !foundNoNode.has(error.code)) return null
+    return this.#refused ?? (error.code === 'ERR_NODOSUM_NO_TARGET' ? this.#lacked : null)
   }
 
   /** Adds a note to the error if the retry budget prevented another attempt. */

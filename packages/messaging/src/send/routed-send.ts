@@ -1,5 +1,7 @@
 import type { NodeId, NodosumError } from '@nodosum/kernel'
 import type { EncodedPayload } from '@nodosum/kernel/codec'
+import { isInputRefusal } from '../base/failure.ts'
+import { refusalsMax } from '../base/retry-rule.ts'
 import { isTooLarge } from '../base/size-limit.ts'
 import type { TargetRule } from '../base/target.ts'
 import type { Environment } from '../environment/environment.ts'
@@ -53,7 +55,7 @@ interface RoutedMessage {
   tried: Map<NodeId, boolean> | null
 }
 
-/** One attempt of such a message. If it is never sent, or its node is draining or lacks the method, another node gets the next. */
+/** One attempt of such a message. If it is never sent, or its node is draining, lacks the method or refuses the payload, another node gets the next. */
 export class RoutedSend implements AttemptListener, Confirmation {
   readonly isBudgeted: boolean
   readonly watcher: this = this
@@ -175,8 +177,11 @@ export class RoutedSend implements AttemptListener, Confirmation {
     return this.#isAwaited ? Math.floor((this.#message.call?.untilMs ?? 0) - nowMs) : rerouteMs
   }
 
-  #move({ code }: NodosumError): boolean {
-    const next = movableCodes.has(code) ? this.#next() : null
+  #move(error: NodosumError): boolean {
+    const { code } = error
+    const offers = (this.#message.tried?.size ?? 0) + 1
+    const isRefused = isInputRefusal(error) && offers < refusalsMax
+    const next = isRefused || movableCodes.has(code) ? this.#next(isRefused) : null
     if (next === null) return false
     this.#message.tried ??= new Map()
     this.#message.tried.set(
@@ -188,7 +193,8 @@ export class RoutedSend implements AttemptListener, Confirmation {
     return true
   }
 
-  #next(): NodeId | null {
+  /** @param prefersSelf set after a refusal, because a node most likely accepts the payloads that it sends */
+  #next(prefersSelf = false): NodeId | null {
     if (this.#stage === 'abandoned' || this.#leftMs <= 0) return null
     const { handlers, environment, links, loadOf } = this.#routes
     const { rule, method, draw, tried } = this.#message
@@ -197,6 +203,7 @@ export class RoutedSend implements AttemptListener, Confirmation {
     for (const [node, wasOpening] of tried ?? [])
       if (!wasOpening || links.get(node) === null) busy.add(node)
     const avoided = { ...policy.avoidedBy(policy.messageRoutes, method), busy, isCommitted: true }
+    if (prefersSelf) avoided.isDoubtful = (node) => node !== environment.self
     try {
       const { node } = chooseByRule(rule, application, environment, avoided, draw, loadOf)
       return avoided.lacks?.(node) ? null : node
