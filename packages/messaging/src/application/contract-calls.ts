@@ -7,7 +7,7 @@ import { declaredCause } from '../base/failure.ts'
 import { type Schema, type ValidationResult, validate } from '../base/standard-schema.ts'
 import type { JobTicket } from '../base/stored-call.ts'
 import type { Target } from '../base/target.ts'
-import { ContractError } from '../contracts/contract-error.ts'
+import { ContractError, withDeclaration } from '../contracts/contract-error.ts'
 import { ownOptionsOf, withGuarantee } from '../contracts/declared-guarantee.ts'
 import type { ErrorSchemas } from '../contracts/definitions.ts'
 import {
@@ -104,7 +104,10 @@ export function contractCalls(
       const value = codec.decode(data.bytes, data.cbor)
       const checked = await check(method, schema, value, `${code} data`, waiting)
       const origin = { application: method.application, method: method.name, node }
-      return new ContractError(origin, code, checked, message)
+      return withDeclaration(new ContractError(origin, code, checked, message), {
+        schema,
+        data: value,
+      })
     } catch (invalidData) {
       return invalidData
     }

@@ -34,6 +34,23 @@ Object.defineProperties(ContractError.prototype, {
   name: { value: 'ContractError', writable: true, configurable: true },
 })
 
+/** The schema that declares an error, and the error's data before that schema's transforms. */
+interface Declaration {
+  readonly schema: object | undefined
+  readonly data: unknown
+}
+
+/** A registered symbol, because the error may come from another copy of this package. */
+const declaration = Symbol.for('nodosum.error-declaration')
+
+export function withDeclaration<Made extends ContractError>(error: Made, value: Declaration): Made {
+  return Object.defineProperty(error, declaration, { value })
+}
+
+export function declarationOf(error: ContractError): Declaration | undefined {
+  return (error as { [declaration]?: Declaration })[declaration]
+}
+
 /** Whether a value is a `ContractError` of the given method. */
 export function isContractError(
   value: unknown,

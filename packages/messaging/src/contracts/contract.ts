@@ -1,7 +1,7 @@
 import { parseApplicationId } from '@nodosum/kernel'
 import { described } from '@nodosum/kernel/options'
 import { invalid } from '../base/failure.ts'
-import { ContractError, isContractError } from './contract-error.ts'
+import { ContractError, isContractError, withDeclaration } from './contract-error.ts'
 import type { Definition, ErrorSchemas, TopicDefinition } from './definitions.ts'
 import { type HandlersOf, type Implementation, implementation } from './implement.ts'
 import type { DeclaredErrors, Definitions, MethodOf } from './method.ts'
@@ -102,7 +102,13 @@ function methodOf(
       if (!Object.hasOwn(definition.errors, code)) {
         throw invalid(`${application}.${name} does not declare the error ${described(code)}`)
       }
-      return new ContractError({ application, method: name, node: null }, code, data, message)
+      const error = new ContractError(
+        { application, method: name, node: null },
+        code,
+        data,
+        message,
+      )
+      return withDeclaration(error, { schema: definition.errors[code], data })
     },
     isError: ((error: unknown, code?: string) =>
       isContractError(error, method) &&

@@ -12,7 +12,7 @@ import {
   validate,
 } from '../base/standard-schema.ts'
 import { isKeyedState } from '../base/state-brand.ts'
-import { isContractError } from './contract-error.ts'
+import { ContractError, declarationOf, isContractError } from './contract-error.ts'
 import type {
   Definition,
   MessageDefinition,
@@ -279,10 +279,15 @@ function formatIssues(method: MethodName, root: string, issues: readonly string[
 
 /** Converts a declared error with valid data to a `DeclaredFailure`. Undeclared errors pass through. */
 function toDeclaredFailure(method: AnyMethod, error: unknown, codec: PayloadCodec): unknown {
-  if (method.kind === 'message' || !isContractError(error, method)) return error
-  const { code, message, data } = error
+  if (method.kind === 'message' || !(error instanceof ContractError)) return error
+  const { code, message } = error
   const schema = Object.hasOwn(method.errors, code) ? method.errors[code] : undefined
   if (schema === undefined) return error
+  const isOwn = isContractError(error as unknown, method)
+  const passed = declarationOf(error)
+  // Another method's error needs the same schema object, because a code such as NOT_FOUND may mean something else there.
+  if (!isOwn && passed?.schema !== schema) return error
+  const data = isOwn ? error.data : passed?.data
   try {
     const checked = validateOutput(schema, data, `${code} data`, method, codec)
     return new DeclaredFailure(code, message, checked)
