@@ -30,6 +30,7 @@ import { drainFrame, type LaneMark } from '../wire/drain-frames.ts'
 import { messageFrame } from '../wire/message-frames.ts'
 import { topicsApplication } from '../wire/topics-application.ts'
 import { DrainAgreement, type DrainedLanes } from './drain-agreement.ts'
+import { EarlyCancels } from './early-cancels.ts'
 import type { LocalLane, LocalLaneClass } from './local-lane.ts'
 import { OutboundMessages, type ReportUndelivered } from './outbound-messages.ts'
 import { OutboundRequests } from './outbound-requests.ts'
@@ -102,6 +103,7 @@ export class PeerLink {
   /** The open lanes of user applications, which a drain agrees on. */
   readonly #outgoing = new Map<OutgoingLane, Sender>()
   readonly #incoming = new Map<IncomingLane, Receiver>()
+  readonly #earlyCancels = new EarlyCancels()
   #isRefusing = false
   /** Receivers whose lane was closed while handlers were still running. */
   readonly #ended = new Set<Receiver>()
@@ -361,6 +363,7 @@ export class PeerLink {
       return
     }
     this.#receivers.set(lane.stream, receiver)
+    for (const sequence of this.#earlyCancels.take(lane.stream)) receiver.cancel?.(sequence, true)
     if (this.#events.handlersOf(lane.application as ApplicationId)?.policy.isControl === false)
       this.#incoming.set(lane, receiver)
     lane.receiver = {
@@ -406,7 +409,9 @@ export class PeerLink {
     if (reader.failed) return this.#channel.broken(`malformed control frame of type ${type}`)
     if (type === messageFrame.cancel) {
       const isUnwanted = reader.remaining > 0 && reader.u8() === 1
-      return this.#receivers.get(stream)?.cancel?.(sequence, isUnwanted)
+      const receiver = this.#receivers.get(stream)
+      if (receiver === undefined) return this.#earlyCancels.add(stream, sequence)
+      return receiver.cancel?.(sequence, isUnwanted)
     }
     const sender = this.#senders.get(stream)
     if (sender === undefined) {
