@@ -15,6 +15,7 @@ import type { PublishCall } from '../contracts/publish-call.ts'
 import type { TypedCalls } from '../contracts/typed-calls.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { PeerLinks } from '../links/peer-links.ts'
+import type { ApplicationOptions } from '../options.ts'
 import { ApplicationPolicy } from '../policy/application-policy.ts'
 import type { ApplicationSnapshot } from '../policy/application-snapshot.ts'
 import { Handlers } from '../receive/handlers.ts'
@@ -85,6 +86,12 @@ export class ApplicationTable {
     if (id === topicsApplication) return this.topicChannel.handlers
     const fits = this.#applications.has(id) || !this.#applications.isFull
     return fits ? this.register(id).handlers : null
+  }
+
+  /** Replaces the defaults of every application. Their own settings are kept. */
+  useDefaults(defaults: ApplicationOptions): void {
+    for (const { handlers } of this.values())
+      handlers.policy.useDefaults(defaultsOf(handlers.application, defaults))
   }
 
   /** The number of user handlers that are running. */
@@ -166,13 +173,11 @@ export class ApplicationTable {
   #create(id: ApplicationId): Registered {
     const { environment, links, calls, isControl, handlersChanged } = this.#deps
     const { scheduler, random, options } = environment
-    // A control handler waits for each job that outlives its sender, and for each key that is lent.
-    const hasLongHandlers = id === jobsApplication || id.startsWith(stateChannelPrefix)
     const policy = new ApplicationPolicy({
       application: id,
       isControl: isControl(id),
       logger: environment.logger,
-      settings: hasLongHandlers ? { ...options, handlerConcurrencyMax: 65_536 } : options,
+      settings: defaultsOf(id, options),
       scheduler,
       random: random.stream(`breakers of ${id}`),
     })
@@ -181,4 +186,10 @@ export class ApplicationTable {
     const application = new Application(handlers, links, environment, handlersChanged)
     return { application, handlers }
   }
+}
+
+/** A control handler waits for each job that outlives its sender, and for each key that is lent. */
+function defaultsOf(id: string, defaults: ApplicationOptions): ApplicationOptions {
+  const hasLongHandlers = id === jobsApplication || id.startsWith(stateChannelPrefix)
+  return hasLongHandlers ? { ...defaults, handlerConcurrencyMax: 65_536 } : defaults
 }

@@ -259,8 +259,7 @@ export class MessagingService {
   /** Changes options at run time. Per-application overrides are kept. */
   reconfigure(changes: Partial<MessagingOptions>): void {
     Object.assign(this.#options, changes)
-    const settings = applicationDefaults(this.#options)
-    for (const { handlers } of this.#applications.values()) handlers.policy.useDefaults(settings)
+    this.#applications.useDefaults(applicationDefaults(this.#options))
   }
 
   /** Sets the access rules. Null turns access control off. */
