@@ -1,5 +1,10 @@
 /** For Nodosum's own packages. Nothing here is covered by the compatibility promises. */
-export { isTimeoutReason, overdueReason } from './adapters/abort-reasons.ts'
+export {
+  attemptAbortOf,
+  attemptAbortReason,
+  isTimeoutReason,
+  overdueReason,
+} from './adapters/abort-reasons.ts'
 export { guardedLogger } from './adapters/guarded-logger.ts'
 export { parsedCertificates } from './adapters/parsed-certificates.ts'
 export { newPolledController, withLinkedSignal } from './adapters/polled-signal.ts'

@@ -15,7 +15,7 @@ import { hashText, type TimerHandle } from '@nodosum/kernel'
 import type { JobTerms } from '@nodosum/kernel/internal'
 import { isThenable, within } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node'
-import { overdueReason } from '@nodosum/kernel/node/internal'
+import { attemptAbortReason } from '@nodosum/kernel/node/internal'
 import { described } from '@nodosum/kernel/options'
 import {
   done,
@@ -27,6 +27,7 @@ import {
 } from '../engine/ending.ts'
 import { invalid } from '../job-errors.ts'
 import type { JobStore } from '../store/job-store.ts'
+import { type AbortCause, abortCauseError, timeoutMessage } from './abort-causes.ts'
 import { AttemptOutputs, type OutputDependencies } from './attempt-outputs.ts'
 import { DrainNotice } from './drain-notice.ts'
 import { JobSteps } from './job-steps.ts'
@@ -149,7 +150,7 @@ export class Attempt implements ArrivedJob {
   /** Ends the attempt of a job that has been deleted. */
   stop(): void {
     this.#end(endingAfter(this.#dependencies.frames.interruption({ kind: 'stopped' })))
-    this.abort()
+    this.abort('stopped')
     this.onStop?.()
   }
 
@@ -157,7 +158,7 @@ export class Attempt implements ArrivedJob {
   giveUp(): void {
     this.return()
     this.#freeKey?.(this.#returnedError())
-    this.abort()
+    this.abort('lease-lost')
     this.onStop?.()
   }
 
@@ -168,15 +169,25 @@ export class Attempt implements ArrivedJob {
     this.#giveNotice()
   }
 
-  /** Aborts the signal. The attempt ends when the handler does. */
-  abort(reason?: Error): void {
+  /** Aborts an attempt that cannot outlive its session. This node ends its sessions itself when it closes. */
+  sessionEnded(): void {
+    this.abort(this.#dependencies.drain.isOver ? 'shutdown' : 'lease-lost', true)
+  }
+
+  /**
+   * Aborts the signal, which keeps its first cause. The attempt ends when the handler does.
+   *
+   * @param isOverdue whether the requests that the abort cancels may hang, and are therefore reported
+   */
+  abort(cause: AbortCause, isOverdue: boolean = cause === 'timeout'): void {
     const { drain } = this.#dependencies
     const steps = drain.isOver && !this.#areStepsOver ? this.#steps : null
     void steps?.failures.setMoving(true)
     // A pending timer would keep the process of a closed node alive.
     if (drain.isClosing) this.#timeout?.cancel()
     const { signal } = this
-    inRootContext(() => this.#controller?.abort(reason))
+    if (!signal.aborted)
+      inRootContext(() => this.#controller?.abort(this.#reason(cause, isOverdue)))
     // The process is about to exit, so the handler's `catch` and `finally` cannot wait for the steps.
     steps?.interrupt(signal.reason)
   }
@@ -193,6 +204,15 @@ export class Attempt implements ArrivedJob {
   /** The encoded result, once the handler has returned a valid one. */
   get result(): string | undefined {
     return this.#outputs?.result
+  }
+
+  #reason(cause: AbortCause, isOverdue: boolean): Error {
+    return attemptAbortReason({
+      cause: abortCauseError(cause, this.terms?.timeoutMs ?? 0),
+      job: this.method === null ? this.application : `${this.application}.${this.method}`,
+      atMs: this.#dependencies.scheduler.nowMs(),
+      isOverdue,
+    })
   }
 
   #end(ending: Ending<unknown>): void {
@@ -215,9 +235,8 @@ export class Attempt implements ArrivedJob {
     if (work.withKey !== null) this.#freeKey = reject
     if (timeoutMs === 0) return promise
     this.#timeout = this.#dependencies.scheduler.after(timeoutMs, () => {
-      const message = `the handler timed out after ${timeoutMs} ms (handlerTimeoutMs)`
-      reject(Object.assign(new Error(message), { name: 'TimeoutError' }))
-      this.abort(overdueReason())
+      reject(Object.assign(new Error(timeoutMessage(timeoutMs)), { name: 'TimeoutError' }))
+      this.abort('timeout')
     })
     return promise.finally(() => this.#timeout?.cancel())
   }

@@ -132,7 +132,7 @@ export class RunningJobs {
   async returnAll(waitMs: number): Promise<void> {
     const [{ scheduler, drain }, attempts] = [this.#dependencies, this.all]
     drain.isReturning = true
-    for (const attempt of attempts) attempt.abort()
+    for (const attempt of attempts) attempt.abort('shutdown')
     await within(scheduler, waitMs, Promise.all(attempts.map(async ({ ending }) => await ending)))
     for (const attempt of attempts) attempt.return()
   }
@@ -177,7 +177,7 @@ export class RunningJobs {
     if (running?.attempt.holder.peer !== holder) return
     running.unclaimedChecks ??= 0
     if (isStopped) this.stop(running.attempt)
-    else running.attempt.abort()
+    else running.attempt.abort('lease-lost')
   }
 
   countTables(tables: TableSizes): void {
@@ -188,7 +188,7 @@ export class RunningJobs {
 
   close(): void {
     this.#timer?.cancel()
-    for (const attempt of this.all) attempt.abort()
+    for (const attempt of this.all) attempt.abort('shutdown')
   }
 
   #ended(attempt: Attempt, ending: Ending<unknown>): void {
@@ -223,10 +223,10 @@ export class RunningJobs {
       if (drain.isDraining) attempt.drain()
       if (running.unclaimedChecks !== undefined && ++running.unclaimedChecks > unclaimedChecksMax)
         attempt.giveUp()
-      if (running.absentChecks >= absentChecksMax) attempt.abort()
+      if (running.absentChecks >= absentChecksMax) attempt.abort('lease-lost')
       if (peer === directory.self ? isLosingLeases() : closed) {
         isCutOff ??= directory.isCutOff?.() === true
-        if (isCutOff) attempt.abort()
+        if (isCutOff) attempt.abort('lease-lost')
       }
     }
     const isNeeded = this.#running.size > 0 && !drain.isClosing

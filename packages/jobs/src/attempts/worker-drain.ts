@@ -1,4 +1,5 @@
 import { type ErrorCode, isError, isNodosumError } from '@nodosum/kernel'
+import { attemptAbortOf } from '@nodosum/kernel/node/internal'
 
 /** The errors that a shutdown causes in the calls and locks of a handler. */
 const shutdownCodes: ReadonlySet<string> = new Set<ErrorCode>([
@@ -41,6 +42,8 @@ export class WorkerDrain {
     if (this.isReturning) return true
     // As the last resort, this node would get the job back at once, and fail it again.
     if (!this.isDraining || this.lastResort(application)) return false
+    // The cause of an attempt's own abort informs its handler. It is not the error of a call or a lock.
+    if (attemptAbortOf(error) !== null) return false
     // Node's APIs wrap the reason of an aborted signal.
     const reason = isError(error) && error.name === 'AbortError' ? error.cause : error
     return isNodosumError(reason) && shutdownCodes.has(reason.code)

@@ -53,6 +53,8 @@ const keptMax = 50_000
 
 /** How long `close` waits for a shared store. What stays claimed is recovered when its lease ends. */
 const sharedCloseTimeoutMs = 5_000
+/** How long the abort of a job whose claim is lost waits for the store to say why. */
+const stopLookupMs = 250
 
 /** A message to deliver at least once. */
 export interface NewMessage<Call> {
@@ -544,14 +546,21 @@ export class Outbox<
     return this.monitor.hasWaitingJobs(application)
   }
 
-  /** The stop of a job may have missed its worker, whose slot a hung handler would then keep for good. */
+  /**
+   * The stop of a job may have missed its worker, whose slot a hung handler would then keep for good. A signal keeps
+   * its first reason, so the abort waits briefly to learn whether a stop has ended the claim.
+   */
   async #abortLost(message: StoredMessage): Promise<void> {
     const { running } = this.#executor
     const attempt = running.find(message)
     if (attempt !== undefined) attempt.isClaimLost = true
-    attempt?.slot?.abort?.()
-    const records = await this.#dependencies.store.records.read(message.id).catch(() => [])
-    if (records.some(({ name }) => name === 'stopped')) running.find(message)?.slot?.abort?.(true)
+    const { store, scheduler } = this.#dependencies
+    const isStopped = store.records.read(message.id).then(
+      (records) => records.some(({ name }) => name === 'stopped'),
+      () => false,
+    )
+    if (!(await within(scheduler, stopLookupMs, isStopped))) running.find(message)?.slot?.abort?.()
+    if (await isStopped) running.find(message)?.slot?.abort?.(true)
   }
 
   /** Stops claiming messages, and resolves when those in flight have finished. Does not close the store. */

@@ -144,6 +144,32 @@ describe('Attempt', () => {
     expect(await start(() => Promise.reject(shutDown)).ending).toMatchObject({ kind })
   })
 
+  it("does not take its own abort's cause for an error of the drain", async () => {
+    const { start, running, drain } = await worker()
+    drain.isDraining = true
+    const { attempt, ending } = start(
+      ({ signal }) =>
+        new Promise((_, reject) =>
+          signal.addEventListener('abort', () => reject(signal.reason as Error)),
+        ),
+    )
+    running.close()
+    expect(attempt.signal.reason).toMatchObject({ cause: { code: 'ERR_NODOSUM_SHUT_DOWN' } })
+    expect(await ending).toMatchObject({ kind: 'failed' })
+  })
+
+  it.each<[string, (running: RunningJobs) => void]>([
+    ['ERR_NODOSUM_JOB_LEASE_LOST', (running) => running.abort(job.id, holder.peer)],
+    ['ERR_NODOSUM_JOB_LEASE_LOST', (running) => running.giveUpBefore(job.id, 2, holder.peer)],
+    ['ERR_NODOSUM_JOB_CANCELLED', (running) => running.abort(job.id, holder.peer, true)],
+  ])('names %s when its holder aborts it, and keeps that cause', async (code, abort) => {
+    const { start, running } = await worker()
+    const { attempt } = start(never)
+    abort(running)
+    running.close()
+    expect(attempt.signal.reason).toMatchObject({ name: 'AbortError', cause: { code } })
+  })
+
   it.each([
     ['hangs', never],
     [

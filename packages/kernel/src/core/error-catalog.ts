@@ -388,6 +388,18 @@ const entries = {
     meaning: 'The job was cancelled or stopped, or another attempt has finished it.',
     remedy: 'Enqueue it again if its work is still needed.',
   },
+  ERR_NODOSUM_JOB_TIMEOUT: {
+    class: 'ambiguous',
+    meaning:
+      "An attempt of a job has run for its `handlerTimeoutMs`, and has failed. This is the `cause` of the abort reason of the handler's signal.",
+    remedy: 'Stop the work and release its locks. The job is retried if it has attempts left.',
+  },
+  ERR_NODOSUM_JOB_LEASE_LOST: {
+    class: 'ambiguous',
+    meaning:
+      "A worker has lost a job's lease, or its contact with the node that holds the lease. This is the `cause` of the abort reason of the handler's signal.",
+    remedy: 'Stop the work without undoing it, because the job may already be running elsewhere.',
+  },
   ERR_NODOSUM_STORE_FULL: {
     class: 'overload',
     meaning:

@@ -4,6 +4,11 @@ import type { JobMethod } from './method.ts'
 
 /** The context of a handler of `job()`. Its functions are bound. */
 export interface JobContext<Progress = unknown> extends MessageContext {
+  /**
+   * Aborts when the attempt is over. Its reason is an `AbortError`, whose `cause` has the code `JOB_CANCELLED` after
+   * a stop, `SHUT_DOWN`, `JOB_TIMEOUT` or `JOB_LEASE_LOST`.
+   */
+  readonly signal: AbortSignal
   /** The id that `enqueue` resolved with. */
   readonly jobId: string
   /** The stored schedule that this job is a tick of, or null. */

@@ -1,5 +1,4 @@
 import type { Attempt } from '@nodosum/jobs/internal'
-import { overdueReason } from '@nodosum/kernel/node/internal'
 import { HandlerContext, type Origin } from '../contracts/handler-context.ts'
 import type { JobAttempt, JobContext } from '../contracts/job-context.ts'
 import type { JobMethod } from '../contracts/method.ts'
@@ -47,11 +46,11 @@ export class AttemptContext extends HandlerContext {
   }
 
   override abort(): void {
-    this.#attempt.abort()
+    this.#attempt.abort('stopped')
   }
 
   override abandon(): void {
-    this.#attempt.abort(overdueReason())
+    this.#attempt.sessionEnded()
   }
 
   /** A job that does not outlive its session will be delivered again, however that has ended. */
