@@ -1,4 +1,4 @@
-import type { LockClaim, Random } from '@nodosum/kernel'
+import type { AbortSignal, LockClaim, Random } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node'
 import type { TimedAttempt } from '../backends/backend.ts'
 import type { Hint, LockHint } from '../core/hints.ts'
@@ -9,6 +9,7 @@ import { HeldLease, type LeaseDependencies } from './lease.ts'
 /** A caller that is waiting for a lock. Settling it removes it from its queue. */
 export interface Waiter {
   readonly sinceMs: number
+  readonly signal: AbortSignal | undefined
   resolve(lease: HeldLease): void
   reject(error: unknown): void
   /** Called whenever another caller turns out to hold the lock. */
@@ -40,6 +41,8 @@ export class LockQueue {
   readonly waiters: Set<Waiter> = new Set()
   /** Set until the release has finished. */
   lease: HeldLease | null = null
+  /** The signal with which the holder of `lease` has asked for it. */
+  holderSignal: AbortSignal | undefined = undefined
   /** The holder that the last poll found, unless the poll acquired the lock or failed. */
   blockedBy: string | null = null
   /** Since when callers have been waiting without seeing the lock change hands. */
@@ -153,12 +156,14 @@ export class LockQueue {
     return new Promise((resolve) => {
       const lease = new HeldLease(claim, grant, this.#dependencies, (isReleased) => {
         this.lease = null
+        this.holderSignal = undefined
         resolve()
         if (isReleased) this.#dependencies.onReleased?.(this.#name)
       })
       this.lease = lease
       const [first] = this.waiters
       if (first === undefined) return void lease.release()
+      this.holderSignal = first.signal
       first.resolve(lease)
       this.#reportBusy()
     })

@@ -220,6 +220,7 @@ export class LockService {
       }
       const waiter: Waiter = {
         sinceMs: this.#dependencies.scheduler.nowMs(),
+        signal,
         resolve: settle,
         reject: (error) => {
           leave()
