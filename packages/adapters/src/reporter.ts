@@ -1,4 +1,5 @@
 import { type Gap, isNodosumError } from 'nodosum'
+import { refusalError } from './own-traffic.ts'
 
 interface Listeners {
   readonly onGap?: ((gap: Gap) => unknown) | undefined
@@ -13,6 +14,8 @@ export class Reporter {
   readonly #library: string
   /** The error codes that were reported within `mergeMs`, each with its latest deferred report. */
   readonly #recent = new Map<string, (() => unknown) | null>()
+  /** The errors with which `outgoingMiddleware` has refused a call. */
+  readonly #refusals = new WeakSet<object>()
 
   constructor(library: string, listeners: Listeners) {
     this.#library = library
@@ -25,9 +28,21 @@ export class Reporter {
   }
 
   error(thrown: unknown): void {
-    const error = thrown instanceof Error ? thrown : new Error(String(thrown))
+    const problem = this.#refusals.has(thrown as object)
+      ? refusalError('outgoingMiddleware', this.#library, thrown)
+      : thrown
+    const error = problem instanceof Error ? problem : new Error(String(problem))
     const { onError = () => this.#warn(error) } = this.listeners
     this.#merge(isNodosumError(error) ? error.code : 'other', () => onError(error))
+  }
+
+  incomingRefusal(cause: unknown): void {
+    this.error(refusalError('middleware', this.#library, cause))
+  }
+
+  /** Reports nothing yet: the call rejects with `cause`, which goes either to its caller or to `error`. */
+  outgoingRefusal(cause: unknown): void {
+    if (typeof cause === 'object' && cause !== null) this.#refusals.add(cause)
   }
 
   /** Emits a process warning, at most once a second for each `kind`. */

@@ -8,6 +8,7 @@ import {
   topic,
 } from 'nodosum'
 import { checkOptions } from '../check-options.ts'
+import { marked } from '../own-traffic.ts'
 import { Reporter } from '../reporter.ts'
 import type { GraphqlOptions } from './options.ts'
 import { decodePayload, encodePayload } from './payload.ts'
@@ -37,7 +38,7 @@ export class EventBus {
   private constructor(node: Node, options: GraphqlOptions) {
     this.reporter = new Reporter('GraphQL', options)
     this.#node = node
-    this.#topic = eventTopic(options.name ?? 'graphql')
+    this.#topic = eventTopic(options.name ?? 'graphql', this.reporter)
     this.#hasOnGap = options.onGap !== undefined
   }
 
@@ -138,8 +139,15 @@ export class EventBus {
   }
 }
 
-function eventTopic(name: string) {
-  return contract(name, { event: topic({ key: ['trigger'] }) }).event
+function eventTopic(name: string, reporter: Reporter) {
+  const { event } = contract(name, { event: topic({ key: ['trigger'] }) })
+  return marked(
+    { ...event },
+    {
+      onIncomingRefusal: (cause) => reporter.incomingRefusal(cause),
+      onOutgoingRefusal: (cause) => reporter.outgoingRefusal(cause),
+    },
+  )
 }
 
 function endedWarning({ reason, nodes }: Gap, count: number): string {

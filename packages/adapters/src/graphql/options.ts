@@ -13,8 +13,8 @@ export interface GraphqlOptions {
    */
   readonly onGap?: ((gap: Gap) => unknown) | undefined
   /**
-   * Called for errors that have no caller: a failed publish in Yoga, or a callback that throws. Default: a
-   * process warning.
+   * Called for errors that have no caller: a failed publish in Yoga, a callback that throws, or an event that
+   * this node's `middleware` refuses. Default: a process warning.
    */
   readonly onError?: ((error: Error) => unknown) | undefined
 }

@@ -1,7 +1,15 @@
-import { type Application, isNodosumError, type Node, NodosumError } from 'nodosum'
+import {
+  type Application,
+  isNodosumError,
+  type MessageContext,
+  type Node,
+  NodosumError,
+} from 'nodosum'
+import { type Mark, type MiddlewareOption, marked, refusalError } from '../own-traffic.ts'
 import { type Command, type Count, operations } from './counter.ts'
 import { applicationId, CounterTable } from './counter-table.ts'
 import { ResetNotices } from './reset-notices.ts'
+import { throttledWarning } from './warning.ts'
 import {
   batchMax,
   encodeBatch,
@@ -29,6 +37,11 @@ export class ClusterCounters {
   readonly #table: CounterTable
   readonly #application: Application
   readonly #pings = new Map<string, Promise<boolean>>()
+  /** Warns by itself, because pings and reset notices have no caller who would see the error. */
+  readonly #mark: Mark = {
+    onIncomingRefusal: refusalWarning('middleware'),
+    onOutgoingRefusal: refusalWarning('outgoingMiddleware'),
+  }
   #endOfTurn: Promise<void> | null = null
 
   constructor(node: Node, entriesMax: number | undefined) {
@@ -43,7 +56,12 @@ export class ClusterCounters {
     this.#application = node
       .application(applicationId)
       .configure({ handlerConcurrencyMax })
-      .onRequest((payload, { from }) => this.#serve(payload, from))
+      .onRequest(
+        marked(
+          (payload: unknown, { from }: MessageContext) => this.#serve(payload, from),
+          this.#mark,
+        ),
+      )
   }
 
   get entriesMax(): number {
@@ -84,10 +102,8 @@ export class ClusterCounters {
   ): Promise<readonly Result[]> {
     if (owner === this.self) return await this.#apply(commands, owner)
     // One attempt, because the keys may have different owners by the next.
-    const reply = await this.#application.request(owner, encodeCommands(commands), {
-      timeoutMs,
-      attemptsMax: 1,
-    })
+    const options = marked({ timeoutMs, attemptsMax: 1 }, this.#mark)
+    const reply = await this.#application.request(owner, encodeCommands(commands), options)
     return parseResults(reply, commands.length)
   }
 
@@ -165,4 +181,9 @@ export class ClusterCounters {
     if (!results.some((result) => result instanceof Promise)) return results as Result[]
     return Promise.all(results.map((result) => Promise.resolve(result)))
   }
+}
+
+function refusalWarning(option: MiddlewareOption): (cause: unknown) => void {
+  const warn = throttledWarning()
+  return (cause) => warn(refusalError(option, 'rate-limit', cause).message)
 }

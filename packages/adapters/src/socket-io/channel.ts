@@ -1,5 +1,6 @@
 import { type Node, NodosumError } from 'nodosum'
 import type { Reporter } from '../reporter.ts'
+import { mayHeadersDiffer } from './caller-headers.ts'
 import { announcesMore, Reassembler } from './fragments.ts'
 import { eventsTopic, isForAbsentRoom, type Message } from './messages.ts'
 import { decodeRecords, encodeRecord } from './records.ts'
@@ -13,6 +14,13 @@ interface Receiver {
   readonly hasRoom: (nsp: string, room: string) => boolean
 }
 
+interface SendOptions {
+  readonly to?: string
+  readonly onFailure?: (error: unknown) => void
+  /** Whether the message needs its caller's headers. Default: true for a `serverSideEmit`. */
+  readonly needsOwnHeaders?: boolean
+}
+
 /**
  * Carries messages between the servers of one name, on one topic. Replies use it too: they then stay in order
  * with events, and reach a draining node, which rejects direct messages.
@@ -23,6 +31,7 @@ export class Channel {
   readonly peers: () => readonly string[]
   readonly #reporter: Reporter
   readonly #receiver: Receiver
+  readonly #mayHeadersDiffer: () => boolean
   readonly #queue: SendQueue
   readonly #reassembler = new Reassembler()
   /** The nodes whose latest fragment announced more, from the longest silent one. */
@@ -34,15 +43,23 @@ export class Channel {
   constructor(node: Node, name: string, reporter: Reporter, receiver: Receiver) {
     this.#reporter = reporter
     this.#receiver = receiver
-    const events = eventsTopic(name)
+    this.#mayHeadersDiffer = () => mayHeadersDiffer(node, name)
+    const isForThisNode = (to: string): boolean => to === everyServer || to === node.id
+    const events = eventsTopic(name, {
+      onIncomingRefusal: (cause, { from, payload, key }) => {
+        // Otherwise the sender's exit would look like a gap.
+        this.#noteArrival(payload, from)
+        if (isForThisNode((key as { to: string }).to)) reporter.incomingRefusal(cause)
+      },
+      onOutgoingRefusal: (cause) => reporter.outgoingRefusal(cause),
+    })
     this.peers = () => node.subscribers(events)
     const subscribing = node.subscribe(
       events,
       {},
       (fragment, { key, from }) => {
-        this.#unfinished.delete(from)
-        if (announcesMore(fragment)) this.#expectMore(from)
-        if (key.to === everyServer || key.to === node.id) this.#receive(fragment, from)
+        this.#noteArrival(fragment, from)
+        if (isForThisNode(key.to)) this.#receive(fragment, from)
       },
       { onGap: (gap) => reporter.gap(gap) },
     )
@@ -76,18 +93,20 @@ export class Channel {
   }
 
   /** Throws only if the message cannot be encoded. */
-  send(message: Message, options?: { to?: string; onFailure?: (error: unknown) => void }): void {
+  send(message: Message, options?: SendOptions): void {
+    const needsOwnHeaders = options?.needsOwnHeaders ?? message.kind === 'server-event'
     this.#queue.add(
       options?.to ?? everyServer,
       encodeRecord(message),
       options?.onFailure ?? this.#report,
+      needsOwnHeaders && this.#mayHeadersDiffer(),
     )
   }
 
   /** Sends the records of an emitter on this node, whose id is `self`. Resolves when they are published. */
-  async sendIncludingSelf(batch: Buffer, self: string): Promise<void> {
+  async sendIncludingSelf(batch: Buffer, self: string, needsOwnHeaders: boolean): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>()
-    this.#queue.add(everyServer, batch, reject)
+    this.#queue.add(everyServer, batch, reject, needsOwnHeaders && this.#mayHeadersDiffer())
     // Deferred, so that a listener that emits cannot overtake the rest of the batch.
     Promise.resolve()
       .then(() => this.#deliver(batch, self))
@@ -98,6 +117,11 @@ export class Channel {
 
   flushed(): Promise<void> {
     return this.#queue.flushed()
+  }
+
+  #noteArrival(fragment: unknown, from: string): void {
+    this.#unfinished.delete(from)
+    if (announcesMore(fragment)) this.#expectMore(from)
   }
 
   /** No event reports the end of a client node, so one that exits within a batch is forgotten only here. */

@@ -83,20 +83,26 @@ export class ClusterServer {
   }
 
   #reply(
-    { requestId, typeHints }: Pick<Command, 'requestId' | 'typeHints'>,
+    {
+      kind,
+      requestId,
+      typeHints,
+    }: Partial<Pick<Command, 'kind'>> & Pick<Command, 'requestId' | 'typeHints'>,
     to: string,
     reply: Reply,
   ): void {
     if (requestId === undefined) return
     this.#unacknowledged.delete(requestId)
+    // Middleware must judge an acknowledgement by the headers of the listener that gives it.
+    const options = { to, needsOwnHeaders: kind === 'server-event' }
     try {
       const message: Message = { kind: 'reply', requestId, reply }
-      this.channel.send(typeHints === undefined ? message : withTypeHints(message), { to })
+      this.channel.send(typeHints === undefined ? message : withTypeHints(message), options)
     } catch (cause) {
       const message = `cannot encode socket.data or an acknowledgement as JSON: ${String(cause)}`
       const error = new NodosumError('ERR_NODOSUM_PAYLOAD_INVALID', message, { cause })
       this.reporter.error(error)
-      this.channel.send({ kind: 'reply', requestId, reply: toErrorReply(error) }, { to })
+      this.channel.send({ kind: 'reply', requestId, reply: toErrorReply(error) }, options)
     }
   }
 }

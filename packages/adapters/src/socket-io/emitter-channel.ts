@@ -1,5 +1,7 @@
+import { AsyncResource } from 'node:async_hooks'
 import { isNodosumError, type Node, NodosumError } from 'nodosum'
 import type { Reporter } from '../reporter.ts'
+import { mayHeadersDiffer } from './caller-headers.ts'
 import type { Channel } from './channel.ts'
 import { batchBytesMax, toFragment } from './fragments.ts'
 import { type Command, eventsTopic } from './messages.ts'
@@ -14,6 +16,7 @@ import { everyServer, fragmentBytesMin, fullBatchBytes } from './send-queue.ts'
  */
 export class EmitterChannel {
   readonly #node: Node
+  readonly #name: string
   readonly #topic: ReturnType<typeof eventsTopic>
   readonly #reporter: Reporter
   readonly #serverChannel: () => Channel | undefined
@@ -21,6 +24,8 @@ export class EmitterChannel {
   /** Each resolves with its error, if any. */
   readonly #inFlight = new Set<Promise<unknown>>()
   #bytes = 0
+  /** The async context of the first waiting record, which the batch's headers come from. */
+  #scope: AsyncResource | null = null
   #batchId = 0
   #fragmentBytes = fullBatchBytes
   /** The first error that no `flush` has reported. */
@@ -34,7 +39,10 @@ export class EmitterChannel {
     serverChannel: () => Channel | undefined,
   ) {
     this.#node = node
-    this.#topic = eventsTopic(name)
+    this.#name = name
+    this.#topic = eventsTopic(name, {
+      onOutgoingRefusal: (cause) => reporter.outgoingRefusal(cause),
+    })
     this.#reporter = reporter
     this.#serverChannel = serverChannel
   }
@@ -58,8 +66,16 @@ export class EmitterChannel {
   /** Throws only if the command cannot be encoded. */
   send(command: Command): void {
     const record = encodeRecord(command)
+    if (command.kind === 'server-event' && this.#mayCallersMix()) {
+      this.#sendBatch()
+      this.#start(record, true)
+      return
+    }
     if (this.#bytes + record.length > this.#fragmentBytes) this.#sendBatch()
-    if (this.#records.length === 0) queueMicrotask(() => this.#sendBatch())
+    if (this.#scope === null) {
+      this.#scope = new AsyncResource('SocketIoBatch')
+      queueMicrotask(() => this.#sendBatch())
+    }
     this.#records.push(record)
     this.#bytes += record.length
   }
@@ -71,11 +87,22 @@ export class EmitterChannel {
     for (const error of errors) if (error !== undefined) throw error as Error
   }
 
+  /** The listeners of this node's own server run in the batch's async context, even without headers. */
+  #mayCallersMix(): boolean {
+    return this.#serverChannel() !== undefined || mayHeadersDiffer(this.#node, this.#name)
+  }
+
   #sendBatch(): void {
-    if (this.#records.length === 0) return
+    const scope = this.#scope
+    if (scope === null) return
     const batch = Buffer.concat(this.#records.splice(0))
     this.#bytes = 0
-    const outcome: Promise<unknown> = this.#publishBatch(batch)
+    this.#scope = null
+    scope.runInAsyncScope(() => this.#start(batch, false))
+  }
+
+  #start(batch: Buffer, needsOwnHeaders: boolean): void {
+    const outcome: Promise<unknown> = this.#publishBatch(batch, needsOwnHeaders)
       .catch((error: unknown) => {
         this.#failure ??= error
         this.#reporter.error(error)
@@ -87,10 +114,11 @@ export class EmitterChannel {
     this.#inFlight.add(outcome)
   }
 
-  async #publishBatch(batch: Buffer): Promise<void> {
+  async #publishBatch(batch: Buffer, needsOwnHeaders = false): Promise<void> {
     // Receivers join one batch per node at a time, so these fragments must not mix with those of a server.
     const channel = this.#serverChannel()
-    if (channel !== undefined) return await channel.sendIncludingSelf(batch, this.#node.id)
+    if (channel !== undefined)
+      return await channel.sendIncludingSelf(batch, this.#node.id, needsOwnHeaders)
     if (batch.length > batchBytesMax) {
       const message = `Socket.IO event not sent: it exceeds ${batchBytesMax} bytes; split it`
       throw new NodosumError('ERR_NODOSUM_MESSAGE_TOO_LARGE', message)

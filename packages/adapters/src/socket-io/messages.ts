@@ -1,11 +1,13 @@
 /** The messages between Socket.IO servers. Releases share them during a rolling upgrade, so only add to them. */
 import { contract, type TopicMethod, topic } from 'nodosum'
 import type { BroadcastFlags, BroadcastOptions, Room } from 'socket.io-adapter'
+import { type Mark, marked } from '../own-traffic.ts'
 import type { TypeHints } from './type-hints.ts'
 
 /** The topic of the servers with this name. `to` is a node id, or empty for all. */
-export function eventsTopic(name: string): TopicMethod<'to'> {
-  return contract(name, { events: topic({ key: ['to'] }) }).events
+export function eventsTopic(name: string, mark: Mark): TopicMethod<'to'> {
+  const { events } = contract(name, { events: topic({ key: ['to'] }) })
+  return marked({ ...events }, mark)
 }
 
 /** The sockets that a command applies to. */

@@ -16,8 +16,8 @@ export interface SocketIoOptions {
   /** Called when this node's clients may have missed events from other nodes. Default: a process warning. */
   readonly onGap?: ((gap: Gap) => unknown) | undefined
   /**
-   * Called when events could not be published, or one from another node could not be handled. Errors with
-   * the same code are merged into one call a second. Default: a process warning.
+   * Called when events could not be published, or one from another node could not be handled or was refused by
+   * `middleware`. Errors with the same code are merged into one call a second. Default: a process warning.
    */
   readonly onError?: ((error: Error) => unknown) | undefined
 }

@@ -1,3 +1,4 @@
+import { AsyncResource } from 'node:async_hooks'
 import { randomUUID } from 'node:crypto'
 import { NodosumError } from 'nodosum'
 import type { Channel } from './channel.ts'
@@ -17,6 +18,8 @@ interface Request {
   readonly failed: Set<string>
   readonly maySkipFailed: () => boolean
   readonly onReply: (reply: Reply) => void
+  /** The caller's async context. A reply may arrive in a batch with the headers of another caller. */
+  readonly scope: AsyncResource
   readonly resolve: () => void
   readonly reject: (error: unknown) => void
 }
@@ -57,6 +60,7 @@ export class Requests {
       failed: new Set(),
       maySkipFailed,
       onReply,
+      scope: new AsyncResource('SocketIoRequest'),
       resolve,
       reject,
     })
@@ -86,7 +90,7 @@ export class Requests {
     if (left === 0) request.owed.delete(from)
     else request.owed.set(from, left)
     if (request.owed.size === 0) request.resolve()
-    request.onReply(reply)
+    request.scope.runInAsyncScope(request.onReply, undefined, reply)
   }
 
   nodeFailed(id: string): void {

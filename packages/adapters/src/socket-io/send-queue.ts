@@ -1,3 +1,4 @@
+import { AsyncResource } from 'node:async_hooks'
 import { isNodosumError, NodosumError } from 'nodosum'
 import { batchBytesMax, toFragment } from './fragments.ts'
 import { encodeRecord } from './records.ts'
@@ -18,6 +19,10 @@ type Publish = (to: string, fragment: Uint8Array) => Promise<void>
 
 interface Batch {
   readonly to: string
+  /** Whether the batch takes no further record. */
+  readonly isExclusive: boolean
+  /** The async context that the batch's headers come from. Null for that of the flush. */
+  readonly scope: AsyncResource | null
   readonly records: Buffer[]
   readonly onFailure: Set<OnFailure>
   bytes: number
@@ -37,6 +42,8 @@ export class SendQueue {
   #batchId = 0
   #fragmentBytes = fullBatchBytes
   #owesGapNotice = false
+  /** Whether this flush has had an exclusive record, whose headers later batches must not inherit. */
+  #keepsScopes = false
   #flushing: Promise<void> | null = null
 
   /** @param ready publishing starts when it resolves; it must not reject */
@@ -45,7 +52,8 @@ export class SendQueue {
     this.#publish = publish
   }
 
-  add(to: string, record: Buffer, onFailure: OnFailure): void {
+  /** @param isExclusive whether the record travels alone, under the headers of the present caller */
+  add(to: string, record: Buffer, onFailure: OnFailure, isExclusive = false): void {
     this.#flushing ??= this.#flush()
     const cost = record.length + recordOverheadBytes
     if (this.#bytes + cost > batchBytesMax) {
@@ -54,8 +62,15 @@ export class SendQueue {
       return
     }
     let batch = this.#batches.at(-1)
-    if (batch?.to !== to || batch.bytes + record.length > fullBatchBytes) {
-      batch = { to, records: [], onFailure: new Set(), bytes: 0 }
+    if (
+      isExclusive ||
+      batch?.to !== to ||
+      batch.isExclusive ||
+      batch.bytes + record.length > fullBatchBytes
+    ) {
+      this.#keepsScopes ||= isExclusive
+      const scope = this.#keepsScopes ? new AsyncResource('SocketIoBatch') : null
+      batch = { to, isExclusive, scope, records: [], onFailure: new Set(), bytes: 0 }
       this.#batches.push(batch)
       this.#waiting += 1
     }
@@ -74,10 +89,12 @@ export class SendQueue {
     // Also lets the calling code add more records first.
     await this.#ready
     do {
-      for (const { to, records, bytes, onFailure } of this.#batches.splice(0)) {
+      for (const { to, scope, records, bytes, onFailure } of this.#batches.splice(0)) {
         this.#waiting -= 1
         try {
-          await this.#publishBatch(to, Buffer.concat(records, bytes))
+          const batch = Buffer.concat(records, bytes)
+          await (scope?.runInAsyncScope(() => this.#publishBatch(to, batch)) ??
+            this.#publishBatch(to, batch))
         } catch (error) {
           this.#owesGapNotice = true
           for (const listener of onFailure) listener(error)
@@ -86,6 +103,7 @@ export class SendQueue {
       }
       if (this.#owesGapNotice) await this.#publishGapNotice()
     } while (this.#batches.length > 0)
+    this.#keepsScopes = false
     this.#flushing = null
   }
 

@@ -17,6 +17,7 @@ import type { MessageHandler, RequestHandler } from '../contracts/handler.ts'
 import { callHandler } from '../contracts/handler-context.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { PeerLinks } from '../links/peer-links.ts'
+import { adapterMarkOf } from '../middleware/adapter-mark.ts'
 import { type OutgoingChain, untypedCall } from '../middleware/outgoing-middleware.ts'
 import type { ApplicationOptions } from '../options.ts'
 import type { LaneClass } from '../ports.ts'
@@ -113,6 +114,11 @@ export class Application extends Lane {
     }
   }
 
+  /** Whether middleware or a tracer may give a call headers from its caller's async context. @internal */
+  get addsHeaders(): boolean {
+    return this.handlers.outgoing !== null || this.environment.tracing !== null
+  }
+
   /** Whether this node runs the application, that is, has a handler for it. */
   get isRunning(): boolean {
     return this.handlers.isRunning
@@ -147,6 +153,7 @@ export class Application extends Lane {
       call.options,
       (options) =>
         performRequest({ ...call, to, options }, this.handlers, this.links, this.environment),
+      adapterMarkOf(call.options),
     )
   }
 

@@ -44,6 +44,24 @@ export class Chain<Call> {
       `${this.#option}[${index}] neither called next() nor returned a value; return next(), or return null to skip the call`,
     )
   }
+
+  /** Like `run`, and calls `onRefusal` if middleware throws before `last` has started. */
+  async runReporting(
+    call: Call,
+    last: () => unknown,
+    onRefusal: (cause: unknown) => void,
+  ): Promise<unknown> {
+    let hasStarted = false
+    try {
+      return await this.run(call, () => {
+        hasStarted = true
+        return last()
+      })
+    } catch (error) {
+      if (!hasStarted) onRefusal(error)
+      throw error
+    }
+  }
 }
 
 function ignore(): void {}

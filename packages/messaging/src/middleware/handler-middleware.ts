@@ -8,6 +8,7 @@ import type {
   HandlerInterceptor,
   MessageContext,
 } from '../contracts/handler-context.ts'
+import { adapterMarkOf } from './adapter-mark.ts'
 import { Chain, type Next } from './chain.ts'
 import { InterceptedStream } from './intercepted-stream.ts'
 
@@ -19,6 +20,8 @@ export interface IncomingCall {
   readonly application: string
   /** The contract method; null for an untyped call or a schedule. */
   readonly method: string | null
+  /** True for traffic of the Socket.IO, GraphQL and rate-limit adapters, which may have no headers. Otherwise absent. */
+  readonly isAdapter?: boolean
   /** The validated payload. For a schedule: `{ plannedAt, isManual }`. */
   readonly payload: unknown
   /** The handler's context. For a schedule, that of the tick's job. */
@@ -68,12 +71,21 @@ export class HandlerMiddleware implements HandlerInterceptor {
     payload: unknown,
     context: HandlerContext,
   ): unknown {
-    const call = callOf(kind === 'message' && context.isDurable ? 'job' : kind, payload, context)
+    const plain = callOf(kind === 'message' && context.isDurable ? 'job' : kind, payload, context)
+    const mark = adapterMarkOf(handler)
+    const call = mark === undefined ? plain : { ...plain, isAdapter: true }
     const last = (): unknown => {
       this.#recordScope(call)
       return handler(payload, context)
     }
     if (this.#chain.isEmpty) return last()
+    if (mark !== undefined) {
+      // An adapter never reuses its reply, so it needs no copy.
+      return this.#chain.runReporting(call, last, (cause) => {
+        if (isCancellation(context, cause)) return
+        mark.onIncomingRefusal?.(cause, { from: context.from, payload })
+      })
+    }
     if (kind !== 'request') return this.#chain.run(call, last)
     return this.#chain.run(call, () => {
       const reply = last()

@@ -6,6 +6,7 @@ import type { OutboxPort } from '../base/stored-call.ts'
 import { withGuarantee } from '../contracts/declared-guarantee.ts'
 import type { MessageMethod, MethodName } from '../contracts/method.ts'
 import type { TypedCalls } from '../contracts/typed-calls.ts'
+import type { AdapterMark } from './adapter-mark.ts'
 import { Chain, type Next } from './chain.ts'
 import { InterceptedStream } from './intercepted-stream.ts'
 
@@ -16,6 +17,8 @@ export interface OutgoingCall {
   readonly application: string
   /** The contract method, or null for an untyped call. */
   readonly method: string | null
+  /** True for traffic of the Socket.IO, GraphQL and rate-limit adapters, which may have no caller. Otherwise absent. */
+  readonly isAdapter?: boolean
   /** The payload, not yet validated. */
   readonly payload: unknown
   /** A copy of the caller's `headers`. */
@@ -54,22 +57,29 @@ export class OutgoingChain {
     this.#chain = new Chain('outgoingMiddleware', middleware)
   }
 
-  /** @param options already validated */
+  /**
+   * @param options already validated
+   * @param mark set if an adapter makes the call
+   */
   run<Options extends Metadata, Result>(
     { kind, application, method, payload }: CallSubject,
     options: Options | undefined,
     perform: (options: Options) => Result,
+    mark?: AdapterMark,
   ): Promise<Awaited<Result>> {
     const copy = copiedOptions(options)
     const { headers = {}, correlationId } = (copy ?? {}) as Metadata
-    const call: OutgoingCall = { kind, application, method, payload, headers, correlationId }
-    return withBoundTransaction(this.#outbox.store, copy, (bound) =>
-      this.#chain.run(call, () => {
+    const plain: OutgoingCall = { kind, application, method, payload, headers, correlationId }
+    const call = mark === undefined ? plain : { ...plain, isAdapter: true }
+    return withBoundTransaction(this.#outbox.store, copy, (bound) => {
+      const last = (): Result => {
         const metadata = { headers: call.headers, correlationId: call.correlationId }
         checkMetadata('outgoingMiddleware', metadata)
         return perform({ ...bound, ...metadata } as Options)
-      }),
-    ) as Promise<Awaited<Result>>
+      }
+      if (mark === undefined) return this.#chain.run(call, last)
+      return this.#chain.runReporting(call, last, (cause) => mark.onOutgoingRefusal?.(cause))
+    }) as Promise<Awaited<Result>>
   }
 
   /** Wraps the typed calls, so that middleware gets their payloads unencoded and their declared errors decoded. */

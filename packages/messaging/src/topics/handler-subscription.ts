@@ -5,6 +5,7 @@ import { topicHandler } from '../base/current-handler.ts'
 import { callHandler, HandlerContext, type MessageContext } from '../contracts/handler-context.ts'
 import type { Gap, SubscribeOptions } from '../contracts/topic-calls.ts'
 import type { TopicDrain } from '../environment/topic-drain.ts'
+import { type AdapterMark, adapterMarkOf, setAdapterMark } from '../middleware/adapter-mark.ts'
 import { runTraced } from '../receive/tracing.ts'
 import {
   BaseSubscription,
@@ -33,6 +34,7 @@ class KeyedContext extends HandlerContext {
 export class HandlerSubscription extends BaseSubscription {
   readonly #handler: TopicHandler
   readonly #onGap: SubscribeOptions['onGap']
+  readonly #mark: AdapterMark | undefined
   #running: Map<HandlerContext, Delivery> | null = null
 
   constructor(
@@ -44,6 +46,7 @@ export class HandlerSubscription extends BaseSubscription {
     super(owner, terms)
     this.#handler = handler
     this.#onGap = onGap
+    this.#mark = adapterMarkOf(terms.method)
   }
 
   deliver(delivery: Delivery): void {
@@ -54,7 +57,9 @@ export class HandlerSubscription extends BaseSubscription {
     const context = isPlain
       ? new KeyedContext(delivery)
       : new HandlerContext(origin, delivery.sequence, delivery.envelope, null)
-    const handler = isPlain ? this.#handler : withMiddleware(this.#handler, delivery.key)
+    const handler = isPlain
+      ? this.#handler
+      : withMiddleware(this.#handler, delivery.key, this.#mark)
     const run: TopicHandler = (given, its) => {
       // The root context ends with the call, so nothing needs to restore the store.
       topicHandler.enterWith(its)
@@ -144,11 +149,20 @@ export class HandlerSubscription extends BaseSubscription {
 }
 
 /** Middleware expects `context.key` to be a string or null, so only the handler sees the topic's key. */
-function withMiddleware(handler: TopicHandler, key: Delivery['key']): TopicHandler {
+function withMiddleware(
+  handler: TopicHandler,
+  key: Delivery['key'],
+  mark: AdapterMark | undefined,
+): TopicHandler {
   const get = (context: MessageContext, name: string | symbol): unknown => {
     const value: unknown = name === 'key' ? key : Reflect.get(context, name)
     return typeof value === 'function' ? value.bind(context) : value
   }
   const keyed: TopicHandler = (payload, context) => handler(payload, new Proxy(context, { get }))
+  if (mark !== undefined) {
+    setAdapterMark(keyed, {
+      onIncomingRefusal: (cause, call) => mark.onIncomingRefusal?.(cause, { ...call, key }),
+    })
+  }
   return (payload, context) => callHandler('message', keyed, payload, context)
 }

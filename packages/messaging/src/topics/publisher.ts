@@ -8,6 +8,7 @@ import { KeyedQueue } from '../contracts/keyed-queue.ts'
 import type { TopicMethod } from '../contracts/method.ts'
 import type { PublishOptions } from '../contracts/publish-call.ts'
 import type { Environment } from '../environment/environment.ts'
+import { adapterMarkOf } from '../middleware/adapter-mark.ts'
 import { burstBytesMax, copyOverheadBytes } from '../overload/broadcast-budget.ts'
 import { tracedFailure, withTrace } from '../receive/tracing.ts'
 import { encodeHeaders } from '../wire/envelope.ts'
@@ -116,7 +117,8 @@ export class Publisher {
     if (outgoing === null) return await this.#sendTraced(call, options)
     const { application, name: method } = call.method
     const subject = { kind: 'publish', application, method, payload: call.payload } as const
-    await outgoing.run(subject, options, (changed) => this.#sendTraced(call, changed))
+    const mark = adapterMarkOf(call.method)
+    await outgoing.run(subject, options, (changed) => this.#sendTraced(call, changed), mark)
   }
 
   async #sendTraced(call: Publication, options: PublishOptions | undefined): Promise<void> {

@@ -1,0 +1,15 @@
+import type { Node } from 'nodosum'
+
+/**
+ * Whether two callers of this node may publish with different headers. If not, a burst of `serverSideEmit` shares
+ * its batches, which takes a third to a fifth of the CPU time.
+ */
+export function mayHeadersDiffer(node: Node, name: string): boolean {
+  try {
+    // A node of an earlier release does not say.
+    return (node.application(name) as { readonly addsHeaders?: boolean }).addsHeaders !== false
+  } catch {
+    // The publish fails for the same reason, and reports it.
+    return true
+  }
+}
