@@ -1,0 +1,213 @@
+/** What the manual promises for Ada's call in each cell. When a cell fails, suspect the product first. */
+import type { EventName } from './events.ts'
+import type { PlaceName } from './places.ts'
+import type { Run } from './scene.ts'
+
+export interface Outcome {
+  /** How each run of the code ends, in the order of their starts. */
+  readonly runs: readonly Run['end'][]
+  /** `ok`, or the code of the caller's error without its prefix. */
+  readonly caller: string
+  /** Every report of the whole cluster, in any order. */
+  readonly reports: readonly string[]
+  readonly hasLostData: boolean
+  /** For a job: the code that its aborted signal gives as the cause. */
+  readonly cause?: string
+}
+
+/** A string is the reason why the cell does not apply. */
+export type Cell = Outcome | string
+
+const outcome = (runs: Outcome['runs'], caller = 'ok', ...reports: string[][]): Outcome => ({
+  runs,
+  caller,
+  reports: reports.flat(),
+  hasLostData: false,
+})
+
+const because = (cause: string, cell: Outcome): Outcome => ({ ...cell, cause })
+
+const each = <Name extends PlaceName>(names: readonly Name[], cell: Cell) =>
+  Object.fromEntries(names.map((name) => [name, cell])) as Record<Name, Cell>
+
+const requests = ['request', 'idempotent request', 'request with a key'] as const
+const jobs = ['job', 'step', "lock's holder"] as const
+const adapters = ['Socket.IO', 'GraphQL', 'rate limit'] as const
+const oneWay = ['message', 'subscriber', ...adapters] as const
+const replying = [...requests, 'stream', 'state.use'] as const
+const everywhere = [...replying, 'confirmed message', ...oneWay, ...jobs, 'tick'] as const
+
+/** One failure of a handler. */
+const failure = ['onError', 'handler.failed']
+const deadLetter = ['dead-letter', 'message.dead']
+const deadTick = [...deadLetter, 'schedule.failing']
+const adapterFailure = ["adapter's onError"]
+const unfinished = ['close.unfinished']
+const undisturbed = outcome(['done'])
+const movedOn = outcome(['aborted', 'done'], 'ok', failure, unfinished)
+
+/** A callback of `state.use` that throws loses its entry, and the log says so. */
+const discarding = (cell: Outcome): Outcome => ({
+  ...cell,
+  reports: [...cell.reports, 'state.discarded'],
+  hasLostData: true,
+})
+
+const timedOut = (caller: string, dead: string[]): Outcome =>
+  because('JOB_TIMEOUT', outcome(['aborted', 'aborted'], caller, failure, failure, dead))
+
+/** Ada's and Bob's hits share a request that has no tenant. The owner misses both, and `web` counts them. */
+const countedLocally = (...reports: string[][]): Outcome => ({
+  ...outcome(['done'], 'ok', ['onFallback', 'onFallback'], ...reports),
+  hasLostData: true,
+})
+
+const noWait = 'the caller does not wait for the code, so it has nothing to cancel or time out'
+const ownRoute = "the code is the caller's own route, whose errors never reach Nodosum"
+const asyncListener = 'Socket.IO ignores the promise of a listener, which must catch its own errors'
+
+const cancellation: Record<PlaceName, Cell> = {
+  ...each([...requests, 'stream'], outcome(['aborted'], 'CANCELLED')),
+  ...each(['confirmed message', 'state.use'], outcome(['done'], 'CANCELLED')),
+  ...each(jobs, because('JOB_CANCELLED', outcome(['aborted'], 'JOB_CANCELLED'))),
+  tick: because('JOB_CANCELLED', outcome(['aborted'])),
+  ...each(oneWay, noWait),
+}
+
+const undeclaredError: Record<PlaceName, Cell> = {
+  ...each(
+    [...requests, 'stream', 'confirmed message'],
+    outcome(['threw'], 'REMOTE_ERROR', failure),
+  ),
+  'state.use': discarding(outcome(['threw'], 'REMOTE_ERROR', failure)),
+  ...each(['message', 'subscriber'], outcome(['threw'], 'ok', failure)),
+  ...each(jobs, outcome(['threw', 'threw'], 'JOB_FAILED', failure, failure, deadLetter)),
+  tick: outcome(['threw', 'threw'], 'ok', failure, failure, deadTick),
+  GraphQL: outcome(['threw'], 'ok', adapterFailure),
+  'Socket.IO': asyncListener,
+  'rate limit': ownRoute,
+}
+
+const declaredError = each(replying, outcome(['threw'], 'SOLD_OUT'))
+
+export const expectations: Record<EventName, Record<PlaceName, Cell>> = {
+  cancellation,
+  'timeout option': {
+    ...each(requests, outcome(['aborted'], 'REQUEST_TIMEOUT', failure)),
+    // Its hedge is aborted too, and the timeout is still reported only once.
+    'idempotent request': outcome(['aborted', 'aborted'], 'REQUEST_TIMEOUT', failure),
+    'state.use': discarding(outcome(['aborted'], 'REQUEST_TIMEOUT', failure)),
+    stream: outcome(['aborted'], 'REQUEST_TIMEOUT'),
+    'confirmed message': outcome(['done'], 'DELIVERY_UNKNOWN'),
+    ...each(jobs, timedOut('JOB_FAILED', deadLetter)),
+    tick: timedOut('ok', deadTick),
+    ...each(oneWay, noWait),
+  },
+  'timeout signal': {
+    ...each(requests, outcome(['aborted'], 'CANCELLED', failure)),
+    stream: outcome(['aborted'], 'CANCELLED'),
+    // The signal ends only the caller's wait.
+    ...each(['confirmed message', 'state.use', ...jobs], outcome(['done'], 'CANCELLED')),
+    ...each([...oneWay, 'tick'], noWait),
+  },
+  'ignored timeout': {
+    ...each(replying, outcome(['done'], 'REQUEST_TIMEOUT')),
+    'idempotent request': outcome(['done', 'done']),
+    'confirmed message': outcome(['done'], 'DELIVERY_UNKNOWN'),
+    ...each(['job', 'step', 'tick'], outcome(['done', 'done'], 'ok', failure)),
+    // The second attempt times out while it waits for the lock of the first.
+    "lock's holder": outcome(['done'], 'JOB_FAILED', failure, failure, deadLetter, [
+      'health names the lock',
+    ]),
+    ...each(oneWay, noWait),
+  },
+  hedge: {
+    ...each(everywhere, undisturbed),
+    'idempotent request': outcome(['aborted', 'done']),
+  },
+  retry: {
+    ...undeclaredError,
+    ...each(
+      ['idempotent request', 'request with a key', ...jobs, 'tick'],
+      outcome(['threw', 'done'], 'ok', failure),
+    ),
+    'state.use': discarding(outcome(['threw', 'done'], 'ok', failure)),
+  },
+  'timeout of a retry': {
+    ...each(everywhere, 'the code is never retried'),
+    // Only the first error is reported: a receiver cannot tell a retry from a hedge, whose timeout would count twice.
+    ...each(
+      ['idempotent request', 'request with a key'],
+      outcome(['threw', 'aborted'], 'REQUEST_TIMEOUT', failure),
+    ),
+    'state.use': discarding(outcome(['threw', 'aborted'], 'REQUEST_TIMEOUT', failure)),
+    ...each(jobs, outcome(['threw', 'aborted'], 'JOB_FAILED', failure, failure, deadLetter)),
+    tick: outcome(['threw', 'aborted'], 'ok', failure, failure, deadTick),
+  },
+  'declared error': {
+    ...each(everywhere, 'only requests and streams declare errors'),
+    ...declaredError,
+  },
+  'undeclared error': undeclaredError,
+  'synchronous error': {
+    ...undeclaredError,
+    'Socket.IO': outcome(['threw'], 'ok', adapterFailure),
+  },
+  'permanent error': {
+    ...undeclaredError,
+    ...each(jobs, outcome(['threw'], 'JOB_FAILED', failure, deadLetter)),
+    tick: outcome(['threw'], 'ok', failure, deadTick),
+  },
+  'nested call': each(everywhere, undisturbed),
+  'nested declared error': {
+    ...undeclaredError,
+    ...declaredError,
+    // The callback may have changed its entry before the other module refused.
+    'state.use': discarding(outcome(['threw'], 'SOLD_OUT')),
+  },
+  'nested cancellation': cancellation,
+  'rejecting middleware': {
+    ...each([...replying, 'confirmed message'], outcome([], 'REMOTE_ERROR', failure)),
+    ...each(['message', 'subscriber'], outcome([], 'ok', failure)),
+    ...each(jobs, outcome([], 'JOB_FAILED', failure, deadLetter)),
+    tick: outcome([], 'ok', failure, deadTick),
+    'Socket.IO': outcome([], 'ok', failure, adapterFailure),
+    // The publisher's node receives the event too, and rejects it too.
+    GraphQL: outcome([], 'ok', failure, failure, adapterFailure, adapterFailure),
+    'rate limit': countedLocally(failure),
+  },
+  'rejecting outgoing middleware': {
+    ...each(everywhere, outcome([], 'SUSPENDED')),
+    'Socket.IO': outcome([], 'ok', adapterFailure),
+    'rate limit': countedLocally(),
+    tick: 'ticks bypass outgoing middleware',
+  },
+  'context middleware': each(everywhere, undisturbed),
+  drain: each(everywhere, undisturbed),
+  close: {
+    request: outcome(['aborted'], 'DELIVERY_UNKNOWN', failure, unfinished),
+    message: outcome(['aborted'], 'ok', failure, unfinished),
+    'confirmed message': outcome(['aborted'], 'DELIVERY_UNKNOWN', failure, unfinished, [
+      'undelivered',
+      'message.dropped',
+    ]),
+    stream: outcome(['aborted'], 'DELIVERY_UNKNOWN'),
+    subscriber: outcome(['aborted'], 'ok', failure, ['message.dropped']),
+    ...each(['idempotent request', 'request with a key'], movedOn),
+    ...each(['job', 'step'], because('SHUT_DOWN', movedOn)),
+    tick: outcome(['aborted', 'done'], 'ok', unfinished),
+    // A closing node waits up to 5 s for its keys and locks.
+    ...each(['state.use', "lock's holder"], undisturbed),
+    // These have no signal, and Nodosum does not wait for them.
+    ...each(adapters, undisturbed),
+  },
+  'wider schema': {
+    ...each(['request', 'idempotent request', 'message', 'confirmed message'], undisturbed),
+    stream: undisturbed,
+    ...each(['request with a key', 'state.use'], outcome([], 'PAYLOAD_INVALID')),
+    subscriber: outcome([], 'ok', ['onGap', 'topic.gap', 'message.dropped']),
+    ...each(jobs, outcome(['done'], 'ok', ['onError', 'job.unusable'])),
+    ...each(['tick', ...adapters], 'the code has no input with a schema'),
+  },
+  reconfigure: each(everywhere, undisturbed),
+}
