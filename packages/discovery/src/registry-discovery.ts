@@ -20,6 +20,7 @@ import {
   freshMs,
   isFresh,
   recordsMax,
+  sharesKey,
 } from './registry-records.ts'
 import { isRunning, type ObservedNode, Renewals } from './renewals.ts'
 
@@ -38,6 +39,8 @@ const pruneFailuresTolerated = 1
 
 /** A peer's other addresses are tried once its first has been listed for this long without contact. */
 const firstHostMs = 2_000
+/** A node that is still starting after this long may be unable to dial any member, so members dial it. */
+const stuckStartMs = 2_000
 
 interface Reading {
   readonly atMs: number
@@ -142,9 +145,15 @@ export class RegistryDiscovery implements Discovery {
   /** Selects the nodes to contact. Few are contacted per round, so dead ones must not crowd out the others. */
   #seeds(): readonly ObservedNode[] {
     const running = this.#others.filter(isRunning)
-    if (this.expectsPeers() || this.#self.hasJoined())
-      return running.filter(({ isMember }) => isMember)
+    if (this.#self.hasJoined()) return running.filter((one) => one.isMember || this.#isStuck(one))
+    if (this.expectsPeers()) return running.filter(({ isMember }) => isMember)
     return this.#self.formCluster === null ? running : running.slice(0, 1)
+  }
+
+  /** A node with another key could not read the packets. */
+  #isStuck(starting: ObservedNode): boolean {
+    const waitedMs = this.#self.scheduler.nowMs() - starting.listedMs
+    return waitedMs >= stuckStartMs && sharesKey(starting, this.#self.keyIds())
   }
 
   #isConfirming(): boolean {

@@ -191,3 +191,16 @@ it('leaves no record or timer if it withdraws during an election', async () => {
   await run(2_000)
   expect([rows.size, scheduler.pendingTimers, founders]).toEqual([0, 0, ['first']])
 })
+
+it('lets a member dial a starting node only if it has waited, still runs and shares a key', async () => {
+  const { start, run, offline, first } = await withFounder()
+  const dialed = async () => (await first.find()).addresses.map(({ host }) => host)
+  start('stuck')
+  start('killed')
+  start('stranger', { keyIds: ['other'] })
+  await run(1_900)
+  expect(await dialed()).toEqual([])
+  offline.add('killed')
+  await run(5_000)
+  expect(await dialed()).toEqual(['stuck'])
+})
