@@ -60,6 +60,8 @@ const node = await createDemoNode(
   process.env,
 )
 closeOnSignals(node, { deadlineMs: 5_000 })
+// The parent's only message stands for SIGTERM, which Windows cannot deliver.
+process.once('message', () => process.emit('SIGTERM', 'SIGTERM'))
 resumeOrders(node, journal)
 
 process.send?.({ ready: true })

@@ -25,6 +25,7 @@ export class ShopProcesses {
   readonly #directory: string
   readonly #children = new Map<string, ChildProcess>()
   readonly #expectedToExit = new Set<ChildProcess>()
+  readonly #joined = new WeakSet<ChildProcess>()
 
   constructor(directory: string, count: number) {
     this.#directory = directory
@@ -44,12 +45,12 @@ export class ShopProcesses {
       env: demoEnvironment,
       // Ctrl-C must not reach the processes: the customers stop first.
       detached: true,
+      windowsHide: true,
     })
     closeSync(log)
     this.#children.set(name, child)
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => fail(`did not join in ${startTimeoutMs} ms`), startTimeoutMs)
-      let isReady = false
       const fail = (why: string): void => {
         clearTimeout(timer)
         reject(new Error(`${name} ${why}\n${this.#logTail(name)}`.trimEnd()))
@@ -57,14 +58,14 @@ export class ShopProcesses {
       child.on('message', (message: { readonly kill?: boolean }) => {
         if (message.kill === true) return this.onKillRequested?.(name)
         clearTimeout(timer)
-        isReady = true
+        this.#joined.add(child)
         resolve()
       })
       child.once('error', (error) => fail(`could not be started: ${error.message}`))
       child.once('exit', (code, signal) => {
         if (this.#children.get(name) === child) this.#children.delete(name)
         const isExpected = this.#expectedToExit.delete(child)
-        if (!isReady) fail(`exited with ${signal ?? code} before it joined`)
+        if (!this.#joined.has(child)) fail(`exited with ${signal ?? code} before it joined`)
         else if (!isExpected)
           this.onUnexpectedExit?.(name, `exited unexpectedly with ${signal ?? code}`)
       })
@@ -80,8 +81,7 @@ export class ShopProcesses {
   }
 
   /**
-   * Sends SIGTERM to the given processes (default: all) so that they drain and exit, and SIGKILL after a
-   * timeout.
+   * Asks the given processes (default: all) to drain and exit, and kills them after a timeout.
    *
    * @returns the names of the processes that had to be killed.
    */
@@ -100,7 +100,9 @@ export class ShopProcesses {
             resolve()
           })
           this.#expectedToExit.add(child)
-          child.kill('SIGTERM')
+          // On Windows, a signal would end the process without a drain. Sending fails only if it is exiting.
+          if (this.#joined.has(child)) child.send({ stop: true }, () => undefined)
+          else child.kill('SIGTERM')
         }),
     )
     await Promise.all(ending)

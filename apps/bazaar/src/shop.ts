@@ -40,16 +40,15 @@ const story = new Story({
 /** Aborted by the first Ctrl-C. */
 const interruption = new AbortController()
 let interruptedBy: 'SIGINT' | 'SIGTERM' | null = null
-for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-  process.on(signal, () => {
-    if (interruptedBy !== null) {
-      process.stdout.write(`\nexited without reconciling; the files are in ${directory}\n`)
-      process.exit(128 + constants.signals[signal])
-    }
-    interruptedBy = signal
-    interruption.abort()
-  })
+function interrupt(signal: 'SIGINT' | 'SIGTERM'): void {
+  if (interruptedBy !== null) {
+    process.stdout.write(`\nexited without reconciling; the files are in ${directory}\n`)
+    process.exit(128 + constants.signals[signal])
+  }
+  interruptedBy = signal
+  interruption.abort()
 }
+for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => interrupt(signal))
 process.on('exit', () => {
   story.abandon()
   if (!isLive) return
@@ -96,8 +95,8 @@ function listenToKeys(): void {
   stdin.unref()
   stdin.on('data', (keys: Buffer) => {
     for (const key of keys.toString()) {
-      // In raw mode, Ctrl-C arrives as a character.
-      if (key === '\u0003') process.kill(process.pid, 'SIGINT')
+      // In raw mode, Ctrl-C arrives as a character. On Windows, sending the signal would kill this process.
+      if (key === '\u0003') interrupt('SIGINT')
       const name = story.names[Number(key) - 1]
       if (name !== undefined) story.kill(name)
     }

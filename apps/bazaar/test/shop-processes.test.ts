@@ -1,7 +1,8 @@
+import { ChildProcess } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { readJournal } from '../src/journal.ts'
 import { ShopProcesses } from '../src/shop-processes.ts'
 import { childrenOf } from './child-processes.ts'
@@ -21,7 +22,13 @@ describe('the processes of the shop', () => {
     rmSync(directory, { recursive: true, force: true })
   })
 
-  it('start, write a log and a journal, and exit on SIGTERM', async () => {
+  it('start, write a log and a journal, and drain although every signal kills, as on Windows', async () => {
+    const { kill } = ChildProcess.prototype
+    const spy = vi.spyOn(ChildProcess.prototype, 'kill')
+    spy.mockImplementation(function (this: ChildProcess) {
+      return kill.call(this, 'SIGKILL')
+    })
+    onTestFinished(() => spy.mockRestore())
     expect(processes.names).toEqual(['bazaar-1', 'bazaar-2', 'bazaar-3'])
     await processes.start('bazaar-1')
     const journal = readJournal(join(directory, 'journals', 'bazaar-1.jsonl'))

@@ -1,6 +1,8 @@
 /** Helpers for running the user's program with a preload module. */
-import type { ChildProcess } from 'node:child_process'
+import { type ChildProcess, spawnSync } from 'node:child_process'
 import { extname } from 'node:path'
+
+const taskkillTimeoutMs = 10_000
 
 const scripts = new Set(['.js', '.mjs', '.cjs', '.ts', '.mts', '.cts'])
 
@@ -22,13 +24,28 @@ function conditions(): string[] {
   })
 }
 
-/** Signals a process group leader and all its descendants. */
-export function signalGroup({ pid }: ChildProcess, signal: NodeJS.Signals): void {
+/** Signals a process group leader and all its descendants. On Windows, every signal kills them. */
+export function signalGroup(child: ChildProcess, signal: NodeJS.Signals): void {
+  const { pid } = child
   if (pid === undefined) return
+  if (process.platform === 'win32') return killTree(child)
   try {
-    // Windows has no process groups. There, descendants exit with their parent or when their socket closes.
-    process.kill(process.platform === 'win32' ? pid : -pid, signal)
+    process.kill(-pid, signal)
   } catch {
     // The process has already exited.
   }
+}
+
+/** Windows has no process groups, and the children of a shell outlive it. */
+function killTree(child: ChildProcess): void {
+  // Windows soon gives the id of an ended process to another.
+  if (child.exitCode !== null || child.signalCode !== null) return
+  // Synchronous, because the tree can only be found while its root runs, and the caller may exit next.
+  spawnSync('taskkill', ['/pid', String(child.pid), '/t', '/f'], {
+    stdio: 'ignore',
+    windowsHide: true,
+    timeout: taskkillTimeoutMs,
+  })
+  // In case taskkill is missing or has failed.
+  child.kill('SIGKILL')
 }

@@ -3,6 +3,7 @@ import { createServer, type Server, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { isScript, nodeOptionsWith, signalGroup } from '../user-program.ts'
+import { removeNote, wasKilled } from './exit-note.ts'
 import type { Log } from './log.ts'
 import type { CopyMessage, Instruction } from './messages.ts'
 
@@ -54,6 +55,7 @@ export class Copy {
   #joined = Promise.withResolvers<void>()
   #ended: Promise<void> = Promise.resolve()
   #isEnding = false
+  #isKillOrdered = false
 
   constructor(options: CopyOptions, events: CopyEvents) {
     this.name = options.name
@@ -80,7 +82,8 @@ export class Copy {
 
   start(): void {
     if (this.#child !== null) return
-    const { argv, port, log, name, variables } = this.#options
+    const { argv, port, log, name, variables, directory } = this.#options
+    if (this.#leavesNote) removeNote(directory, name)
     const [command = '', ...args] = isScript(argv)
       ? [process.execPath, '--disable-warning=ExperimentalWarning', ...argv]
       : argv
@@ -96,6 +99,8 @@ export class Copy {
       stdio: ['ignore', 'pipe', 'pipe'],
       // Use a separate process group, so that Ctrl-C does not arrive twice and descendants can be killed.
       detached: !isWindows,
+      // On Windows, a hidden console of its own keeps Ctrl-C away.
+      windowsHide: true,
       // On Windows, npm is a script and needs a shell.
       shell: isWindows && !isScript(argv),
     })
@@ -103,18 +108,21 @@ export class Copy {
     log.follow(name, child.stderr)
     this.#child = child
     this.#isEnding = false
+    this.#isKillOrdered = false
     this.#joined = Promise.withResolvers()
     this.#ended = new Promise((resolve) => {
       const ended = (how: string): void => {
         if (this.#child !== child) return
         // The child has exited, but its descendants may still be running.
         signalGroup(child, 'SIGKILL')
+        // Windows cannot find them any more, but a process with a node ends when its socket closes.
+        if (isWindows) for (const socket of this.#sockets) socket.destroy()
         this.#forget()
         this.#events.ended(this, this.#isEnding ? null : how)
         resolve()
       }
       child.once('error', (error) => ended(error.message))
-      child.once('exit', (code, signal) => ended(signal ?? `exit code ${code}`))
+      child.once('exit', (code, signal) => ended(signal ?? this.#causeOf(code)))
     })
     this.#events.started(this)
   }
@@ -129,7 +137,9 @@ export class Copy {
   }
 
   signal(signal: NodeJS.Signals): void {
-    if (this.#child !== null) signalGroup(this.#child, signal)
+    if (this.#child === null) return
+    if (signal === 'SIGKILL') this.#isKillOrdered = true
+    signalGroup(this.#child, signal)
   }
 
   send(instruction: Instruction): void {
@@ -160,6 +170,20 @@ export class Copy {
     for (const socket of this.#sockets) socket.destroy()
   }
 
+  /** A runner such as npm exits by itself when its program is killed, so its note would prove nothing. */
+  get #leavesNote(): boolean {
+    return process.platform === 'win32' && isScript(this.#options.argv)
+  }
+
+  /** Explains an exit without a signal, which is how Windows also reports a kill. */
+  #causeOf(code: number | null): string {
+    // An instance that has joined has loaded the preload, so a program that cannot start never loops.
+    const wouldLeaveNote = this.#leavesNote && this.adminUrl !== null
+    const isKilled =
+      this.#isKillOrdered || (wouldLeaveNote && wasKilled(this.#options.directory, this.name, code))
+    return isKilled ? 'SIGKILL' : `exit code ${code}`
+  }
+
   #forget(): void {
     this.#child = null
     this.adminUrl = null
@@ -181,6 +205,7 @@ export class Copy {
     for (const [key, value] of Object.entries({ name, directory, root, to: this.#address })) {
       preload.searchParams.set(key, value)
     }
+    if (this.#leavesNote) preload.searchParams.set('noteFor', String(process.pid))
     return preload
   }
 

@@ -5,8 +5,10 @@
 import cluster from 'node:cluster'
 import { connect, type Socket } from 'node:net'
 import { createInterface } from 'node:readline'
+import { isMainThread } from 'node:worker_threads'
 import type { AdminAction, Environment, Node, NodeOptions, StartingNode } from 'nodosum'
 import { developmentOptions } from './development-options.ts'
+import { leaveNoteOnExit } from './exit-note.ts'
 import type { CopyMessage, Instruction, Order } from './messages.ts'
 
 interface Context {
@@ -17,6 +19,10 @@ const { searchParams } = new URL(import.meta.url)
 const [name, to, directory, root] = ['name', 'to', 'directory', 'root'].map(
   (key) => searchParams.get(key) ?? '',
 )
+
+// Only the exit of the process that the CLI has started counts, not that of its children or threads.
+if (isMainThread && searchParams.get('noteFor') === String(process.ppid))
+  leaveNoteOnExit(directory ?? '', name ?? '')
 
 /** The ids of the nodes in this process; a program may start several. */
 const taken = new Set<string>()
