@@ -9,7 +9,7 @@ import {
   NodosumError,
   type TimerHandle,
 } from '@nodosum/kernel'
-import { within } from '@nodosum/kernel/internal'
+import { UnblockedClock, within } from '@nodosum/kernel/internal'
 import type { PacketAddress } from '../core/effects.ts'
 import { changeKind, isDown, isWildcardAddress, type Member } from '../core/member.ts'
 import { type MemberList, readMemberList } from './member-list.ts'
@@ -99,13 +99,15 @@ export class ClientMembership extends MembershipService {
   ): Promise<void> {
     const { timeoutMs = startMsMax, signal } = options
     const stop = (): void => this.#started.resolve()
-    const timer = this.#settings.scheduler.after(Math.min(timeoutMs, startMsMax), stop)
+    const clock = new UnblockedClock(this.#settings.scheduler)
+    const timer = clock.after(Math.min(timeoutMs, startMsMax), stop)
     signal?.addEventListener('abort', stop, { once: true })
     this.#beat()
     if (signal?.aborted) stop()
     else void this.#round()
     await this.#started.promise
     timer.cancel()
+    clock.stop()
     signal?.removeEventListener('abort', stop)
     if (signal?.aborted) throw new NodosumError('ERR_NODOSUM_CANCELLED', 'the start was aborted')
   }

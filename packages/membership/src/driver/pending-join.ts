@@ -1,4 +1,5 @@
 import { NodosumError } from '@nodosum/kernel'
+import { UnblockedClock } from '@nodosum/kernel/internal'
 import type { Refusal } from '../core/effects.ts'
 import { joinRefused } from './join-errors.ts'
 import type { NodeSearch } from './node-search.ts'
@@ -32,13 +33,14 @@ export class PendingJoin {
     }
     signal?.addEventListener('abort', abort, { once: true })
     if (signal?.aborted) abort()
-    const { scheduler } = this.#settings
-    const timer = scheduler.after(timeoutMs, () => this.fail(this.#search.timeoutError(timeoutMs)))
-    begin()
+    const clock = new UnblockedClock(this.#settings.scheduler)
+    const timer = clock.after(timeoutMs, () => this.fail(this.#search.timeoutError(timeoutMs)))
     try {
+      begin()
       await joined
     } finally {
       timer.cancel()
+      clock.stop()
       signal?.removeEventListener('abort', abort)
       this.#outcome = null
     }

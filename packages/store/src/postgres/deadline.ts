@@ -1,3 +1,6 @@
+/** A timer that is later than this gives the work as long again, because a new connection takes several round trips. */
+const graceMs = 1_000
+
 /**
  * Settles like `work`, or rejects after `timeoutMs`.
  *
@@ -18,8 +21,12 @@ export function withDeadline<Result>(
       deliver = onLate
       reject(timeoutError())
     }
-    // After a blocked event loop, the response may already be in the socket.
-    const timer = setTimeout(() => setImmediate(expire), timeoutMs)
+    const dueMs = performance.now() + timeoutMs
+    let timer = setTimeout(() => {
+      // After a blocked event loop, the response may already be in the socket.
+      if (performance.now() - dueMs <= graceMs) setImmediate(expire)
+      else timer = setTimeout(() => setImmediate(expire), graceMs)
+    }, timeoutMs)
     void work
       .then((result) => deliver?.(result), reject)
       .finally(() => {

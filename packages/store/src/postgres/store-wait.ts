@@ -6,13 +6,15 @@ import {
   type Scheduler,
   type StoreSource,
 } from '@nodosum/kernel'
-import { LogThrottle, sleep } from '@nodosum/kernel/internal'
+import { LogThrottle, sleep, UnblockedClock } from '@nodosum/kernel/internal'
 import { storeFailed } from './postgres-errors.ts'
 
 const retryMs = 500
 /** A silent database is logged after the first delay. Every wait is logged again at the interval. */
 const silenceLogMs = 2_000
 const logIntervalMs = 10_000
+/** A block of this length can make the timeouts of the pool and of the store expire. */
+const longBlockMs = 1_000
 
 interface StoreWaitDependencies {
   readonly source: StoreSource
@@ -23,7 +25,7 @@ interface StoreWaitDependencies {
   readonly logger: Logger
 }
 
-/** Lets a starting node wait for a database that is late, silent or read-only. */
+/** Lets a starting node wait for a database that is late, silent or read-only. Its own blocked time does not count. */
 export class StoreWait {
   readonly #dependencies: StoreWaitDependencies
   #leftMs: number
@@ -43,39 +45,58 @@ export class StoreWait {
    * @throws a permanent error at once; `STORE_FAILED` with the last cause at the deadline; `CANCELLED`
    */
   async retry<Result>(step: () => Promise<Result>): Promise<Result> {
+    const clock = new UnblockedClock(this.#dependencies.scheduler)
+    try {
+      return await this.#retry(clock, step)
+    } finally {
+      clock.stop()
+    }
+  }
+
+  async #retry<Result>(clock: UnblockedClock, step: () => Promise<Result>): Promise<Result> {
     const { scheduler, source } = this.#dependencies
-    const untilMs = scheduler.nowMs() + this.#leftMs
+    const untilMs = clock.nowMs() + this.#leftMs
+    let mayExcuse = true
     for (;;) {
       try {
-        await this.#until(untilMs, (signal) => source.ping?.(signal))
-        this.#leftMs = Math.max(silenceLogMs, untilMs - scheduler.nowMs())
+        await this.#until(clock, untilMs, (signal) => source.ping?.(signal))
+        this.#leftMs = Math.max(silenceLogMs, untilMs - clock.nowMs())
         return await step()
       } catch (error) {
         const canPass =
           isNodosumError(error, 'ERR_NODOSUM_STORE_FAILED') && error.class !== 'permanent'
         if (!canPass || this.#hasExpired) throw error
+        // The block may have caused the failure. If the database has, the next attempt shows it.
+        if (mayExcuse && clock.blockedMs > longBlockMs) {
+          mayExcuse = false
+          continue
+        }
         this.#lastError = error
         this.#log()
       }
-      await this.#until(untilMs, (signal) => sleep(scheduler, retryMs, signal))
+      await this.#until(clock, untilMs, (signal) => sleep(scheduler, retryMs, signal))
     }
   }
 
   /** Runs `work` until the deadline or a cancellation, and then aborts it. */
-  async #until(untilMs: number, work: (signal: AbortSignal) => unknown): Promise<void> {
-    const { scheduler, signal } = this.#dependencies
+  async #until(
+    clock: UnblockedClock,
+    untilMs: number,
+    work: (signal: AbortSignal) => unknown,
+  ): Promise<void> {
+    const { signal } = this.#dependencies
     const { promise: interrupted, reject } = Promise.withResolvers<never>()
     const cancel = (): void =>
       reject(new NodosumError('ERR_NODOSUM_CANCELLED', 'joining was aborted'))
     const remind = (): void => {
       this.#log()
-      reminder = scheduler.after(silenceLogMs, remind)
+      reminder = clock.after(silenceLogMs, remind)
     }
-    let reminder = scheduler.after(silenceLogMs, remind)
-    const leftMs = Math.max(0, untilMs - scheduler.nowMs())
+    let reminder = clock.after(silenceLogMs, remind)
+    const leftMs = Math.max(0, untilMs - clock.nowMs())
     // A short timeout must not fail a database that responds to the first attempt.
     const graceMs = this.#lastError === null ? silenceLogMs : 0
-    const deadline = scheduler.after(Math.max(graceMs, leftMs), () => reject(this.#expire()))
+    const deadline = clock.after(Math.max(graceMs, leftMs), () => reject(this.#expire()))
     const ended = new AbortController()
     signal?.addEventListener('abort', cancel, { signal: ended.signal })
     if (signal?.aborted) cancel()
