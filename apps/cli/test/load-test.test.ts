@@ -10,7 +10,7 @@ import { renderResult, totalsOf, trendOf } from '../src/load-test/result.ts'
 import { commandLine, runExecutable } from './executable.ts'
 
 /** Runs the command in three network namespaces, which a bridge in the first one joins. */
-function onThreeMachines(flags: string, envOfThird = {}) {
+function onThreeMachines(flags: string, envOfThird = {}, dropAtThird?: string) {
   requireNamespaces('joined networks')
   const ip = (words: string) => execFileSync('ip', words.split(' '))
   const nameOf = (at: number) => `load${process.pid}-${at}`
@@ -33,6 +33,7 @@ function onThreeMachines(flags: string, envOfThird = {}) {
     const words = `load-test --seed 10.0.0.1 --machines 3 ${flags}`.split(' ')
     const child = spawn('ip', ['netns', 'exec', name, ...commandLine, ...words], {
       env: { ...env, ...own },
+      detached: true,
     })
     onTestFinished(() => void child.kill('SIGKILL'))
     // The workers share the pipes, so `close` also shows that they have exited.
@@ -49,6 +50,12 @@ function onThreeMachines(flags: string, envOfThird = {}) {
     return machine
   }
   const names = [start(1), start(2), start(3)] as const
+  if (dropAtThird !== undefined) {
+    const chain = (hook: string) =>
+      `chain ${hook} { type filter hook ${hook} priority 0; ${dropAtThird} drop; }`
+    const rules = `table ip test { ${chain('input')}; ${chain('output')}; }`
+    execFileSync('ip', ['netns', 'exec', names[2], 'nft', rules])
+  }
   // Node.js lists an interface only once it has a carrier.
   const isUp = () => ip(`-n ${names[0]} link show lan`).includes('state UP')
   return expect
@@ -67,7 +74,31 @@ it('reports the traffic of three machines on the seed, and passes on all of them
   expect(result.latencyMs.p50).toBeGreaterThanOrEqual(30)
   expect(result.cpuMs).toBeGreaterThan(0)
   expect(result.pairsThroughHubs).toBe(0)
+  expect(result).toMatchObject({ relayedPairs: 0, networkRemarks: [] })
   expect(other.stdout).toBe('')
+})
+
+it.each([
+  ['TCP', 'meta l4proto tcp', /TCP seems blocked.* and 10.0.0.3\.\nPASSED/],
+  ['UDP', 'meta l4proto udp', /UDP seems blocked.* and 10.0.0.3\.\nPASSED/],
+  [
+    'a route',
+    'ip saddr 10.0.0.2',
+    /relayed pairs +1\n.*relayed.*: between 10.0.0.2 and 10.0.0.3\./s,
+  ],
+])('passes with a remark if %s is blocked', async (_, drop, remark) => {
+  const [seed] = await onThreeMachines('--processes 1 --rate 6 --duration 8s', {}, drop)
+  expect(await seed.code, seed.stdout).toBe(0)
+  expect(seed.stdout).toMatch(remark)
+})
+
+it('ends as after Ctrl-C when its process group gets SIGTERM', async () => {
+  const machines = await onThreeMachines('--processes 2 --rate 20 --duration 24h')
+  const [seed, other] = machines
+  await expect.poll(() => seed.stderr).toContain('Sending')
+  process.kill(-(other.child.pid as number), 'SIGTERM')
+  expect(await Promise.all(machines.map(({ code }) => code))).toEqual([1, 1, 1])
+  expect(seed.stdout).toContain('FAILED: the test was interrupted.')
 })
 
 it('counts the pairs that use hubs, with an IPv6 seed', async () => {

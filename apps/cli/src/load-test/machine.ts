@@ -59,8 +59,10 @@ export async function runMachine(flags: LoadTestFlags): Promise<boolean> {
     node
       .request(control.interrupt, null, { to: directorId })
       .catch(() => verdict.resolve(['the test was interrupted']))
-  for (const signal of ['SIGINT', 'SIGTERM'])
-    process.once(signal, isSeed ? listener.onInterrupt : tellSeed)
+  const interrupt = isSeed ? listener.onInterrupt : tellSeed
+  process.once('SIGINT', interrupt)
+  // A SIGTERM to the group arrives twice if a parent, such as npx or timeout, also forwards it.
+  process.on('SIGTERM', interrupt)
   if (isSeed) {
     const result = await direct(node, flags, stop.signal)
     show(flags, result, renderResult)

@@ -14,6 +14,12 @@ export const latencyBoundsMs: readonly number[] = Array.from(
 const Plan = z.object({ nodes: z.array(z.string()), perSecond: z.number(), ms: z.number() })
 export type Plan = z.infer<typeof Plan>
 
+const NetworkFault = z.object({
+  kind: z.enum(['unreachable', 'relayed', 'tcp', 'udp']),
+  hosts: z.tuple([z.string(), z.string()]),
+})
+export type NetworkFault = z.infer<typeof NetworkFault>
+
 /** The counts are totals since the start of the traffic, so that asking twice does no harm. */
 const Report = z.object({
   isDone: z.boolean(),
@@ -23,6 +29,9 @@ const Report = z.object({
   connections: z.number(),
   peersThroughHubs: z.number(),
   memoryMiB: z.number(),
+  // A machine with an earlier release sends neither.
+  relayedPeers: z.number().optional(),
+  networkFaults: z.array(NetworkFault).optional(),
 })
 export type Report = z.infer<typeof Report>
 

@@ -1,6 +1,7 @@
 /** Sums the reports of a load test's processes, and formats them. */
 import { duration, milliseconds } from '../format.ts'
 import { joinLines, paint, table } from '../output.ts'
+import { networkRemarks } from './network-faults.ts'
 import { latencyBoundsMs, type Report } from './protocol.ts'
 
 interface Totals {
@@ -11,6 +12,9 @@ interface Totals {
   readonly latencyMs: Readonly<Record<'p50' | 'p99' | 'max', number | null>>
   readonly connections: number
   readonly pairsThroughHubs: number
+  readonly relayedPairs: number
+  /** Problems of the network. They do not fail the test, because the calls have found another way. */
+  readonly networkRemarks: readonly string[]
   readonly cpuMs: number
   /** The mean resident memory of a process. */
   readonly memoryMiB: number
@@ -61,6 +65,8 @@ export function totalsOf(reports: readonly Report[]): Totals {
     latencyMs: { p50: quantile(0.5), p99: quantile(0.99), max: quantile(1) },
     connections: Math.round(sum(reports, ({ connections }) => connections) / 2),
     pairsThroughHubs: Math.round(sum(reports, ({ peersThroughHubs }) => peersThroughHubs) / 2),
+    relayedPairs: Math.round(sum(reports, ({ relayedPeers = 0 }) => relayedPeers) / 2),
+    networkRemarks: networkRemarks(reports.flatMap(({ networkFaults = [] }) => networkFaults)),
     cpuMs: Math.round(sum(reports, ({ cpuMs }) => cpuMs)),
     memoryMiB: sum(reports, ({ memoryMiB }) => memoryMiB / reports.length),
   }
@@ -89,7 +95,8 @@ export function verdictOf(problems: readonly string[]): string {
 export function renderResult(result: Result): string {
   const { answered, failed, cpuMs, durationMs, memoryMiBPerHour: trend } = result
   const verdict = paint(result.passed ? 'green' : 'red', verdictOf(result.problems))
-  if (answered + failed === 0) return verdict
+  const remarks = result.networkRemarks.map((remark) => paint('yellow', remark))
+  if (answered + failed === 0) return joinLines([...remarks, verdict])
   const rows = [
     ['machines', String(result.machines)],
     ['processes', String(result.processes)],
@@ -100,6 +107,7 @@ export function renderResult(result: Result): string {
     ...Object.entries(result.latencyMs).map(([name, ms]) => [`latency, ${name}`, milliseconds(ms)]),
     ['connections', String(result.connections)],
     ['pairs through hubs', String(result.pairsThroughHubs)],
+    ['relayed pairs', String(result.relayedPairs)],
     [
       'CPU time',
       `${milliseconds(cpuMs / Math.max(1, answered))} per answered call, ${(cpuMs / durationMs).toFixed(2)} cores in all`,
@@ -112,5 +120,5 @@ export function renderResult(result: Result): string {
         : `${trend.toFixed(1)} MiB an hour per process`,
     ],
   ]
-  return joinLines([table(['WHOLE CLUSTER', 'RESULT'], rows), '', verdict])
+  return joinLines([table(['WHOLE CLUSTER', 'RESULT'], rows), '', ...remarks, verdict])
 }

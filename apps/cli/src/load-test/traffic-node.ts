@@ -5,6 +5,7 @@ import { contract, createNode, type Node, type NodeOptions, request } from 'nodo
 import { Failure } from '../failure.ts'
 import { printNotice } from '../output.ts'
 import { Invoice, invoiceOf } from './invoice.ts'
+import { networkFaultsOf } from './network-faults.ts'
 import { callsOf, nowMs, runOpenLoop } from './open-loop.ts'
 import { control, latencyBoundsMs, type Plan, type Report } from './protocol.ts'
 
@@ -65,17 +66,19 @@ class Traffic {
     this.#isDone = true
   }
 
-  report(node: Node): Report {
+  async report(node: Node): Promise<Report> {
     const { user, system } = process.cpuUsage(this.#cpuAtStart)
-    const { connections, hubs } = node.metrics()
+    const { connections, hubs, relays } = node.metrics()
     return {
       isDone: this.#isDone,
       latencies: [...this.#latencies.snapshot().counts],
-      failed: this.#failed,
+      failed: { ...this.#failed },
       cpuMs: (user + system) / 1_000,
       connections: connections.connections.length,
       peersThroughHubs: hubs?.routes.length ?? 0,
       memoryMiB: process.memoryUsage.rss() / 2 ** 20,
+      relayedPeers: relays.relayed.length,
+      networkFaults: await networkFaultsOf(node),
     }
   }
 }

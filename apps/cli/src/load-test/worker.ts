@@ -3,8 +3,8 @@ import { once } from 'node:events'
 import { type NodeSettings, startTrafficNode } from './traffic-node.ts'
 
 process.on('disconnect', () => process.exit())
-// Ctrl-C reaches all processes of the terminal, but the command still needs their last reports.
-process.on('SIGINT', () => undefined)
+// Ctrl-C and a service manager's SIGTERM reach the whole process group, but the command still needs the last reports.
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => undefined)
 
 const [settings] = (await once(process, 'message')) as [NodeSettings]
 await startTrafficNode(settings).then(
