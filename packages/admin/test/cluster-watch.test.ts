@@ -87,6 +87,15 @@ describe('the cluster report', () => {
     expect(report.verdict.canWait[0]?.text).toContain('b did not report stats')
   })
 
+  it('does not blame a late response for a node without admin', async () => {
+    three().node('b').hasAdmin = false
+    await cluster.pass(2)
+    const { verdict, nodes } = await cluster.node('a').service.watch.report()
+    expect(nodes.b?.isWithoutAdmin).toBe(true)
+    expect(verdict.canWait[0]?.text).toContain('admin is not enabled on b')
+    expect(JSON.stringify(verdict)).not.toContain('in time')
+  })
+
   it('reports the sides of a network partition', async () => {
     three()
     const members = cluster.node('c').members()

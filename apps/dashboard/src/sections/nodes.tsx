@@ -201,12 +201,13 @@ function StateWord({ member: { state } }: { member: Member }) {
 
 /** Describes how long a node has been unavailable and how old its last stats are. */
 function absence(
-  { state, sinceMs, figuresAtMs, isDenied }: Member,
+  { state, sinceMs, figuresAtMs, isDenied, isWithoutAdmin }: Member,
   nowMs: number,
   isStale: boolean,
 ): string {
   const numbers = figuresAtMs == null ? 'no data' : `no data since ${clock(figuresAtMs)}`
   if (isDenied) return `hidden by an access rule; ${numbers}`
+  if (isWithoutAdmin) return `admin is not enabled; ${numbers}`
   if (state !== 'failed' && state !== 'left') return `did not respond in time; ${numbers}`
   return `${isStale ? `at ${clock(sinceMs)}` : `${text(age(nowMs - sinceMs))} ago`}; ${numbers}`
 }

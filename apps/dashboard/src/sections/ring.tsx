@@ -246,6 +246,7 @@ function labelOf(member: Member, nowMs: number, isShort: boolean, work: string |
   if (state === 'failed')
     return isShort ? state : `failed, ${text(age(nowMs - member.sinceMs))} ago`
   if (state !== 'alive') return state
+  if (member.isWithoutAdmin) return 'admin not enabled'
   if (!isAnswering) return member.isDenied ? 'access denied' : 'not responding'
   if (work !== null) return work
   return requestsPerS == null

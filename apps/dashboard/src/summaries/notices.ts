@@ -16,13 +16,15 @@ export function silenceNotice({
   if (silent.length === 0) return null
   const [its, it] = silent.length === 1 ? ['Its', 'it'] : ['Their', 'them']
   const denied = silent.filter((node) => nodes[node]?.isDenied)
-  const late = silent.filter((node) => !denied.includes(node))
+  const off = silent.filter((node) => nodes[node]?.isWithoutAdmin)
+  const late = silent.filter((node) => !denied.includes(node) && !off.includes(node))
   const causes = [
     denied.length > 0 ? `An access rule for nodosum.admin hides ${list(denied)}.` : '',
+    off.length > 0 ? `The admin option is not set on ${list(off)}.` : '',
     late.length > 0 ? `${list(late)} did not respond in time.` : '',
   ]
   return {
-    title: causes.join(' ').trim(),
+    title: causes.filter(Boolean).join(' '),
     text: `${its} latest stats are missing, and totals exclude ${it}.`,
   }
 }

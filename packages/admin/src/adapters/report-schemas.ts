@@ -45,6 +45,7 @@ export const nodeRow: z.ZodType<NodeRow> = z.object({
   version: z.string().nullable(),
   isAnswering: z.boolean(),
   isDenied: z.boolean().optional(),
+  isWithoutAdmin: z.boolean().optional(),
   figuresAtMs: at.nullable(),
   room: room.nullable(),
   checks: z.array(

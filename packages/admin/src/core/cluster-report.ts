@@ -99,6 +99,8 @@ export interface NodeRow extends ProcessFacts {
   readonly isAnswering: boolean
   /** True if an access rule does not let the reporting node read this one. */
   readonly isDenied?: boolean | undefined
+  /** True if the node has no stats because admin is not enabled on it. */
+  readonly isWithoutAdmin?: boolean | undefined
   /** When the stats were collected; null if there are none. */
   readonly figuresAtMs: number | null
   readonly room: ResourceUsage | null

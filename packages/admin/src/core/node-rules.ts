@@ -116,9 +116,12 @@ export const silent: VerdictRule = {
     const alive = evidence.silent.filter((node) => evidence.nodes[node]?.state === 'alive')
     const groups = Map.groupBy(alive, (node) => evidence.nodes[node]?.isDenied === true)
     return [...groups].map(([isDenied, nodes]) => {
+      const off = nodes.filter((node) => evidence.nodes[node]?.isWithoutAdmin)
+      const late = nodes.filter((node) => !off.includes(node))
+      const cause = off.length === 0 ? '' : `; admin is not enabled on ${formatList(off)}`
       const text = isDenied
         ? `An access rule for nodosum.admin does not let ${evidence.by} read ${formatList(nodes)}. Use a node that the rule allows.`
-        : `${formatList(nodes)} did not report stats and ${nodes.length === 1 ? 'is' : 'are'} excluded from the totals`
+        : `${formatList(nodes)} did not report stats and ${nodes.length === 1 ? 'is' : 'are'} excluded from the totals${cause}`
       const problem: FoundProblem = {
         id: isDenied ? 'denied' : 'silent',
         check: 'stats',
@@ -126,10 +129,14 @@ export const silent: VerdictRule = {
         title: `The health of ${nodes.length === 1 ? nodes[0] : `${nodes.length} nodes`} is unknown`,
         detail: isDenied
           ? `An access rule for nodosum.admin denies ${evidence.by} the stats.`
-          : 'The stats did not arrive in time, and are excluded from the totals.',
+          : late.length === 0
+            ? 'The admin option is not set there, so the stats are excluded from the totals.'
+            : `The stats did not arrive in time, and are excluded from the totals${cause}.`,
         remedy: isDenied
           ? 'Use a node that the rule allows.'
-          : 'If this lasts, check the load and the links, and that the admin option is set.',
+          : late.length === 0
+            ? 'Set the admin option on every node.'
+            : 'If this lasts, check the load and the links, and that the admin option is set.',
         nodes: nodes.toSorted(byName),
       }
       return { canWait: { text, target: '#nodes' }, problem }

@@ -67,6 +67,8 @@ export class ClusterWatch {
   readonly #held = new Map<string, HeldHistory & { readonly holder: string }>()
   /** The members whose access rules denied the current poll. */
   readonly #denied = new Set<string>()
+  /** The members that had no admin service in the current poll. */
+  readonly #withoutAdmin = new Set<string>()
   /** The members that have not responded since a request timed out. */
   readonly #overdue = new Set<string>()
   #sinceMs = new Map<string, { readonly state: string; readonly sinceMs: number }>()
@@ -185,6 +187,7 @@ export class ClusterWatch {
     if (links) this.#linksAtMs = nowMs
     this.#held.clear()
     this.#denied.clear()
+    this.#withoutAdmin.clear()
     const answers = present.map(async ({ nodeId }) => {
       const response = this.#fetchReport(node, nodeId, { links, lastOf })
       const answer = await (this.#overdue.has(nodeId)
@@ -246,6 +249,7 @@ export class ClusterWatch {
       return parseReportResponse(answer, nodeId)
     } catch (error) {
       if (isNodosumError(error, 'ERR_NODOSUM_ACL_DENIED')) this.#denied.add(nodeId)
+      if (isNodosumError(error, 'ERR_NODOSUM_NO_HANDLER')) this.#withoutAdmin.add(nodeId)
       if (isNodosumError(error, 'ERR_NODOSUM_REQUEST_TIMEOUT')) this.#overdue.add(nodeId)
       // No need to log: the dashboard lists unresponsive nodes, and its links show the cause.
       return null
@@ -346,6 +350,7 @@ export class ClusterWatch {
         unknownNew,
         atMs,
         denied: this.#denied,
+        withoutAdmin: this.#withoutAdmin,
         ...reports,
       }),
       signals: this.#signals.at(this.#shownSecond),
