@@ -23,4 +23,4 @@ allowBuilds:
   pnpm: true
   cbor-extract: false
 pmOnFail: ignore
-nodeVersion: 24.21.0
+nodeVersion: 24.18.1
