@@ -4,7 +4,7 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { delimiter, dirname, join } from 'node:path'
+import { delimiter, dirname, join, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 const root = dirname(fileURLToPath(import.meta.url))
@@ -82,22 +82,35 @@ function isAlive(pid) {
   }
 }
 
+/** Windows needs a shell for npm and the scripts in .bin, and Node.js does not quote for a shell. */
+function invocation(program, args, options) {
+  if (!isWindows) return [program, args, options]
+  if (program === 'node') return [node, args, options]
+  const quote = (word) => (/^[\w@=:./\\-]+$/.test(word) ? word : `"${word.replaceAll('"', '""')}"`)
+  return [[program, ...args].map(quote).join(' '), [], { ...options, shell: true }]
+}
+
+function removeModules() {
+  // npm's scripts run on the Node.js in node_modules, and Windows cannot delete a running program.
+  if (isWindows && process.execPath.startsWith(modules + sep)) {
+    print(`the pinned Node is now ${pins.node}; run "node bootstrap.mjs" once, and try again`)
+    process.exit(1)
+  }
+  rmSync(modules, { recursive: true, force: true })
+}
+
 function install(stamp) {
   // pnpm does not repair a broken .bin/node, so reinstall from scratch.
-  if (existsSync(modules) && !pinnedNodeRuns()) rmSync(modules, { recursive: true, force: true })
+  if (existsSync(modules) && !pinnedNodeRuns()) removeModules()
   print(`installing with pnpm ${pins.pnpm} (once, and after a change of dependencies)`)
   const started = Date.now()
-  const npm = isWindows ? 'npm.cmd' : 'npm'
-  const pnpm = `--package=pnpm@${pins.pnpm}`
+  const pnpm = ['pnpm', 'install', '--frozen-lockfile', '--reporter=append-only']
   const result = spawnSync(
-    npm,
-    ['exec', '--yes', pnpm, '--', 'pnpm', 'install', '--frozen-lockfile', '--reporter=append-only'],
-    {
+    ...invocation('npm', ['exec', '--yes', `--package=pnpm@${pins.pnpm}`, '--', ...pnpm], {
       cwd: root,
       stdio: ['ignore', 2, 2],
       env: { ...process.env, npm_config_node_options: '' },
-      shell: isWindows,
-    },
+    }),
   )
   if (result.status !== 0) {
     print(
@@ -131,15 +144,9 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
     if (signal !== 'SIGINT' || !process.stdin.isTTY) child.kill(signal)
   })
 }
-const child = spawn(command, commandArguments, {
-  cwd: root,
-  stdio: 'inherit',
-  env: {
-    ...process.env,
-    PATH: [nodeFolder, bin, process.env.PATH ?? ''].join(delimiter),
-  },
-  shell: isWindows,
-})
+const PATH = [nodeFolder, bin, process.env.PATH ?? ''].join(delimiter)
+const options = { cwd: root, stdio: 'inherit', env: { ...process.env, PATH } }
+const child = spawn(...invocation(command, commandArguments, options))
 child.on('error', (error) => {
   print(`cannot run ${command}: ${error.message}`)
   process.exit(1)

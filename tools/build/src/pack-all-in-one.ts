@@ -24,11 +24,14 @@ try {
   cpSync('dist', join(folder, 'dist'), { recursive: true })
   cpSync('LICENSE', join(folder, 'LICENSE'))
   cpSync('packages/nodosum/README.md', join(folder, 'README.md'))
-  const pack = ['pack', folder, '--pack-destination', process.cwd(), '--loglevel=error']
-  const { status } = spawnSync('npm', pack, {
+  // On Windows, npm needs a shell, so the command contains no path that would have to be quoted.
+  const { status } = spawnSync('npm pack --loglevel=error', {
+    cwd: folder,
     stdio: 'inherit',
-    shell: process.platform === 'win32',
+    shell: true,
   })
+  const tarball = `${name}-${version}.tgz`
+  if (status === 0) cpSync(join(folder, tarball), tarball)
   process.exitCode = status ?? 1
 } finally {
   rmSync(folder, { recursive: true, force: true })

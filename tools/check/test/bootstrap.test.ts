@@ -1,5 +1,5 @@
 // @module-tag ci
-import { spawn } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import {
   chmodSync,
   copyFileSync,
@@ -7,6 +7,7 @@ import {
   mkdirSync,
   mkdtempSync,
   readFileSync,
+  realpathSync,
   rmSync,
   writeFileSync,
 } from 'node:fs'
@@ -147,6 +148,19 @@ describe('bootstrap.mjs', () => {
     const nameProblem = await run(checkout('v20.0.0'), ['echo', 'it runs'])
     expect(nameProblem.how).not.toBe(0)
     expect(nameProblem.output).toContain('is not Node 24.21.0')
+  })
+
+  it('asks for a direct run on Windows, instead of deleting the outdated Node that runs it', () => {
+    const root = realpathSync(checkout())
+    const outdated = join(root, 'node_modules/node/bin/node.exe')
+    script(outdated, ['echo v24.0.0'])
+    const windows = `Object.defineProperty(process, 'platform', { value: 'win32' })
+      process.execPath = ${JSON.stringify(outdated)}`
+    writeFileSync(join(root, 'windows.cjs'), windows)
+    const args = ['--require', './windows.cjs', 'bootstrap.mjs']
+    const { status, stderr } = spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' })
+    expect(stderr).toContain('run "node bootstrap.mjs" once')
+    expect([status, existsSync(outdated)]).toEqual([1, true])
   })
 
   it('exits with the exit code of the command', async () => {
