@@ -76,11 +76,11 @@
 - test: tools/release/src/cases/nestjs.ts
   commands: [npm install pg @types/pg class-validator …]
 - test: tools/release/src/cases/all-in-one.ts
-  commands:
-    - npm install nodosum@git+file:///path/to/clone zod
-    - npm run pack:all-in-one
-    - cp /path/to/clone/nodosum-*.tgz .
-    - npm install ./nodosum-*.tgz zod
+  commands: [npm run pack:all-in-one]
+- test: tools/release/src/cases/npm-versions.ts
+  commands: [npm install --allow-git=root nodosum@git+file:///path/to/clone zod]
+- test: tools/release/src/cases/emulated.ts
+  commands: [npm install ./nodosum-0.0.0.tgz zod]
 - test: tools/release/src/cases/facade.ts
   commands:
     - npx nodosum cert …

@@ -1370,7 +1370,7 @@ requirements:
     requirement: installation guide
     status: done
     where: docs/start/installation.md
-    note: Measured on Linux x64. Support for other platforms follows the native binding's packages.
+    note: Tested on Linux x64. A smoke test runs on Windows's Node under Wine and on Arm's under qemu-user. macOS is untested.
     tests: [tests/network/connections.test.ts]
     docs: [docs/start/installation.md]
   - id: 8.3.2

@@ -10,8 +10,12 @@ const networkOptions = ['-o', 'Acquire::Retries=1', '-o', 'Acquire::http::Timeou
  * Installs the Debian packages that tests need, if running as root with apt-get. Otherwise, or if that fails,
  * the tests that need them are skipped with a reason.
  */
-export async function installSystemPackages(tier: Tier): Promise<void> {
-  const packages = missingPackages(tier)
+export function installSystemPackages(tier: Tier): Promise<void> {
+  return installDebianPackages(missingPackages(tier))
+}
+
+/** Does nothing unless it runs as root with apt-get, and only prints a failure. */
+export async function installDebianPackages(packages: readonly string[]): Promise<void> {
   const mayInstall = process.getuid?.() === 0 && isInstalled('apt-get')
   if (packages.length === 0 || !mayInstall) return
   process.stdout.write(`Installing for the tests: ${packages.join(' ')}\n`)

@@ -11,13 +11,15 @@ import {
 import { installNewestPostgres, postgresTestFiles } from './newest-postgres.ts'
 import { oldestNodeFilters } from './oldest-node.ts'
 import { runVitest, skipsForbidden, type VitestRun } from './run-vitest.ts'
-import { type Outcome, program, type Stage, stageTimeoutMs } from './stage.ts'
+import { type Outcome, program, run, type Stage, stageTimeoutMs } from './stage.ts'
 import type { Suite, Tier } from './test-files.ts'
 
 const isWindows = process.platform === 'win32'
 
+const isLinuxX64 = process.platform === 'linux' && process.arch === 'x64'
+
 /** Other platforms skip the tests of QUIC or /proc, and would miss the coverage thresholds. */
-const hasFullCoverage = process.platform === 'linux' && process.arch === 'x64'
+const hasFullCoverage = isLinuxX64
 
 function script(name: string, ...args: readonly string[]): Stage {
   return { name, work: () => program('node', ...args) }
@@ -70,6 +72,15 @@ async function runOnNewestPostgres(): Promise<Outcome> {
   return await runVitest({ names: postgresTestFiles('.'), env })
 }
 
+/** Prints its cases, because a missing emulator skips one. */
+async function runOnOtherPlatforms(): Promise<Outcome> {
+  if (!isLinuxX64) return { passed: 0, failed: 0, notes: ['skipped platforms: it needs Linux x64'] }
+  const args = ['tools/release/src/platforms.ts']
+  const { code, output } = await run('node', args, { timeoutMs: stageTimeoutMs })
+  const passed = output.match(/^ok /gm)?.length ?? 0
+  return { passed, failed: code === 0 ? 0 : 1, notes: output.match(/^(skip|FAIL) .*/gm) ?? [] }
+}
+
 function libraries(name: string, options: LibraryRun): Stage {
   return unlessWindows({ name, work: () => runWithLibraries('.', options) })
 }
@@ -109,6 +120,7 @@ export const tierStages: Readonly<Record<Tier, readonly Stage[]>> = {
     libraries('newest libraries', newestLibraries),
     unlessWindows(script('compat with the last release', ...compat)),
     unlessWindows(script('benchmark smoke test', ...benchmarks)),
+    { name: 'platforms', work: runOnOtherPlatforms },
     unlessWindows(script('release rehearsal', 'tools/release/src/main.ts', '--built')),
   ],
 }

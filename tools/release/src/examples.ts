@@ -60,6 +60,7 @@ export function installsOf(page: string): string[][] {
   return [...page.matchAll(/^npm install (.+)$/gm)].map(([, words = '']) =>
     words
       .replace(/@git\+\S+/, '')
+      .replace(/--allow-git=\S+/, '')
       .trim()
       .split(/\s+/),
   )

@@ -61,7 +61,7 @@ describe('the programs of a page', () => {
     const pages = pagesOf(
       fixtureTree({
         'docs/start/installation.md':
-          '## Install\n\n```sh\nnpm install a@git+file:///clone zod\nexport A_PROFILE=dev\n```\n',
+          '## Install\n\n```sh\nnpm install --allow-git=root a@git+file:///clone zod\nexport A_PROFILE=dev\n```\n',
         'a.md': `[Install it](docs/start/installation.md#install).${program}`,
         'b.md': `The examples need \`@a/b\` and \`c\`. [Install](docs/start/installation.md#single-layers) them.${program}`,
       }),
