@@ -4,7 +4,7 @@ import type { Project } from './project.ts'
 const program = `
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
-import { contract, createNode, job, request, topic } from 'nodosum'
+import { closeOnSignals, contract, createNode, job, request, topic } from 'nodosum'
 import { z } from 'zod'
 
 const shop = contract('shop', {
@@ -19,6 +19,7 @@ if (role === 'worker') {
   const heard = Promise.withResolvers()
   const methods = { count: (sku) => sku.length, ship: async (sku) => sku + ' for ' + (await heard.promise) }
   const node = await createNode({ ...shared, applications: [shop.implement(methods)] })
+  closeOnSignals(node)
   await node.subscribe(shop.sold, { sku: 'tea' }, heard.resolve)
   process.send('ready')
   await once(process, 'disconnect')

@@ -8,6 +8,8 @@ const channels = ['http.server.request.start', 'http.server.response.finish']
 
 /** True under `next start`, `next dev` and the standalone `server.js`. False in a custom server. */
 export function isNextServer(): boolean {
+  // On Windows, reading the title aborts the process if its console has none.
+  if (process.platform === 'win32' && process.env.NEXT_RUNTIME === undefined) return false
   return process.title.startsWith('next-server')
 }
 
