@@ -138,11 +138,11 @@ it('a node restores its row while the pool is exhausted', async () => {
   await expect.poll(registered, eventually).toEqual(['a'])
 })
 
-it('discovery, join.alone and profile development do not use the table', async () => {
+it('discovery and profile development write no row, also with join.alone', async () => {
   const { owner, start, registered } = await setUp()
   await createPostgresTables(owner)
   await Promise.all([
-    start({ join: { alone: true } }),
+    start({ discovery: () => [], join: { alone: true } }),
     start({ discovery: () => [], join: { expect: 1 } }),
     start({ profile: 'development', developmentDirectory: scratch(), secret: undefined }),
   ])

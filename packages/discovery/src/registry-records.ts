@@ -34,7 +34,7 @@ export function explainSilence(
   const acceptEachOther = (one: RegisteredNode): boolean =>
     sharesKey(one, keyIds.slice(0, 1)) && keyIds.includes(one.keyIds[0] ?? '')
   return members.some(acceptEachOther)
-    ? `no contact with ${names}: allow UDP and TCP between the nodes, or set advertise.host if the addresses are wrong`
+    ? `no contact with ${names}: allow UDP and TCP between the nodes, or set advertise.host if the addresses are wrong; if your platform has no network between instances, see join.alone in docs/production/no-peer-network.md`
     : `this node and ${names} do not both accept the other's first secret: add a new secret on all nodes before you move it to the front`
 }
 

@@ -211,6 +211,8 @@ export interface Directory {
   }[]
   /** Whether `lost` also reports running processes that this node has never met. */
   readonly seesStrangers?: boolean
+  /** Whether processes that are not members use the same store. Their applications are unknown. @internal */
+  hasOutsiders?(): boolean
   /** Set if this process is a client. */
   readonly client?:
     | {

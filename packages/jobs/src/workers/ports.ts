@@ -6,6 +6,8 @@ export interface Directory {
   readonly self: NodeId
   /** Whether this node has yet to learn who the members are. */
   readonly isJoining?: boolean
+  /** Whether processes that are not members use the same store. Their applications are unknown. @internal */
+  hasOutsiders?(): boolean
   /** The sorted ids of the members that run the application and take work. */
   candidates(application: ApplicationId): readonly NodeId[]
   /** Like `candidates`, but including draining members. */

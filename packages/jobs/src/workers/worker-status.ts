@@ -21,7 +21,9 @@ export function workerStatus(
     stuckHere,
     workersOf: (application) => membersOf(directory, application),
     hasWorker: (application) =>
-      directory.isJoining === true || membersOf(directory, application).length > 0,
+      directory.isJoining === true ||
+      directory.hasOutsiders?.() === true ||
+      membersOf(directory, application).length > 0,
     isRateLimited: async (application) => {
       const request: RateLimitedRequest = { kind: 'rate-limited', application }
       const answers = await Promise.allSettled(

@@ -31,6 +31,16 @@ export interface NodeRegistry {
   list(limit: number): Promise<readonly RegisteredNode[]>
   /** Does both in one step. Two processes that call it at once may each miss the other's renewal. */
   renewAndList?(self: NodeRegistration, limit: number): Promise<readonly RegisteredNode[]>
+  /**
+   * Writes the record of a process that joins no cluster through this registry: no member, port 0, and dated
+   * `backdatedMs` back. Deletes such records of others that have not been renewed for `expiryMs`.
+   *
+   * @internal
+   */
+  renewAlone?(
+    self: Pick<NodeRegistration, 'bootId' | 'nodeId'>,
+    times: { readonly backdatedMs: number; readonly expiryMs: number },
+  ): Promise<void>
   /** Deletes the records that are older than `ageMs`. */
   prune(ageMs: number): Promise<void>
   /** Deletes the record of this process, if it has one, within a bounded time. Further calls do nothing. */

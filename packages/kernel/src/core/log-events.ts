@@ -154,6 +154,11 @@ const events = {
     meaning:
       'The first stored job of a method cannot run: its payload does not fit the schema, or no worker has the method.',
   },
+  'join.outsiders': {
+    levels: ['warn'],
+    meaning:
+      'This node has `join.alone`, and uses a feature that cannot cover the other processes on its database.',
+  },
   'join.refused': { levels: ['warn'], meaning: 'A member rejected this node.' },
   'join.waiting': {
     levels: ['warn'],

@@ -398,6 +398,7 @@ export class Lane {
     const { view, codec } = this.environment
     const { policy } = this.handlers
     view.hasBroadcast = true
+    this.environment.memberFeatures.note('broadcasts', policy.application)
     if (!view.isStale || policy.isControl) return this.#fanOut(payload, options, method)
     const [snapshot, copy] = [codec.take(payload, 'payload'), copiedOptions(options)]
     return view.whenFresh(

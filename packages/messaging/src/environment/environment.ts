@@ -13,6 +13,7 @@ import type { AccessRules, Sessions } from '../ports.ts'
 import type { KeyGate } from '../routing/key-gate.ts'
 import { CanaryCounters } from '../stats/canary-counters.ts'
 import { DropLog } from '../stats/drop-log.ts'
+import { MemberFeatures } from '../stats/member-features.ts'
 import { MissingApplications } from '../stats/missing-applications.ts'
 import type { PeerTraffic } from '../stats/peer-traffic.ts'
 import { DrainState } from './drain-state.ts'
@@ -45,6 +46,8 @@ export interface Environment extends NodeContext {
   readonly view: FreshView
   readonly drops: DropLog
   readonly missing: MissingApplications
+  /** @internal */
+  readonly memberFeatures: MemberFeatures
   readonly canary: CanaryCounters
   /** Returns the URI in a peer's certificate, or null without a session. */
   identityOf(peer: NodeId): string | null
@@ -94,6 +97,7 @@ export function createEnvironment(
     view: new FreshView(given, waits),
     drops: new DropLog(logger, scheduler),
     missing: new MissingApplications(directory, scheduler),
+    memberFeatures: new MemberFeatures(),
     identityOf: (peer) => sessions.get(peer)?.uri || null,
     keyed: new IdempotentCalls(given),
     keyGates: new Map(),

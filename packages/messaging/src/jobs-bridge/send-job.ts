@@ -17,10 +17,10 @@ export function sendJob(
   settings: SendSettings,
 ): Promise<unknown> {
   const { environment, handlers, loadOf, laneTo } = router.routes
-  const { self, directory, random, messageBytesMax } = environment
+  const { self, directory, random, messageBytesMax, memberFeatures } = environment
   if (isRule(to)) {
     const { application, policy } = handlers
-    const [view, draw] = [{ directory, random }, canaryDraw(to, environment)]
+    const [view, draw] = [{ directory, random, memberFeatures }, canaryDraw(to, environment)]
     const { node, group } = chooseByRule(to, application, view, policy.avoided, draw, loadOf)
     return sendJob(router, node, encoded, { key: keyOf(to), group, ...fields }, settings)
   }

@@ -26,6 +26,7 @@ export class ClusterDirectory implements Directory {
   readonly seesStrangers: boolean
   client: Directory['client']
   isJoining = true
+  hasOutsiders: () => boolean = () => false
   readonly #cluster: DirectoryDependencies
   readonly #membership: Membership
   #candidates = new Map<string, readonly NodeId[]>()

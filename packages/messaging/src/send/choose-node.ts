@@ -32,7 +32,7 @@ type LoadOf = (node: NodeId, application: ApplicationId) => NodeLoad
 
 /** Without `drain`, a call never goes to a draining member. */
 export type RoutingDependencies = Pick<Environment, 'directory' | 'random'> &
-  Partial<Pick<Environment, 'drain' | 'missing'>>
+  Partial<Pick<Environment, 'drain' | 'missing' | 'memberFeatures'>>
 
 /** Draws a random number from 0 to 1, once per call. It decides whether the call goes to the canary. */
 export function canaryDraw(to: Target, { random }: RoutingDependencies): number {
@@ -85,6 +85,7 @@ export function chooseByRule(
   loadOf: LoadOf,
 ): Choice {
   const { directory, drain } = deps
+  if (rule.kind === 'owner') deps.memberFeatures?.note('routing and idempotency keys', application)
   const ready = directory.candidates(application)
   let choice = chooseAmong(ready, rule, application, deps, avoided, draw, loadOf)
   if (

@@ -246,6 +246,8 @@ export class MessagingService {
     handlers.implement(implementation)
     if (handlerConcurrencyMax !== undefined) handlers.policy.configure({ handlerConcurrencyMax })
     this.#jobs.workers.limit(id, clusterLimits)
+    if ((clusterLimits.clusterConcurrencyMax ?? clusterLimits.clusterRate) !== undefined)
+      this.#environment.memberFeatures.note('cluster limits', id)
     this.#announce()
     // Its stored jobs need not wait for the next poll.
     this.#jobs.stored.outbox?.wake()
@@ -367,12 +369,14 @@ export class MessagingService {
    *
    * @throws `CONFIG_INVALID`, `PAYLOAD_INVALID`
    */
-  captureMessage(
+  async captureMessage(
     method: MessageMethod,
     payload: unknown,
     options: AtomicBroadcastOptions & { readonly deadlineMs: number },
   ): Promise<EncodedPayload> {
-    return captureMessage(this.#environment, method, payload, options)
+    const captured = await captureMessage(this.#environment, method, payload, options)
+    this.#environment.memberFeatures.note('broadcasts', method.application)
+    return captured
   }
 
   /** Throws unless this node may store another node's message for local delivery. */
@@ -441,6 +445,16 @@ export class MessagingService {
     const isOverBudget = (id: string): boolean =>
       (this.#applications.get(id)?.handlers.policy.snapshot().errorBudget.burn ?? 0) >= 1
     return [...missing.problems(isOverBudget), ...drops.problems()]
+  }
+
+  /** Names the features in use that cover only the members of this node's cluster. @internal */
+  memberFeatures(): string[] {
+    const { memberFeatures, missing } = this.#environment
+    return memberFeatures.names({
+      topics: this.topics.contracts(),
+      'state per key': this.states.applications,
+      calls: missing.applications(),
+    })
   }
 
   /** Resolves when a client knows the current members. @throws why it knows none @internal */

@@ -58,6 +58,10 @@ export class StateRegistry {
     return state.local as LocalState<T>
   }
 
+  get applications(): string[] {
+    return [...this.#states.keys()]
+  }
+
   get isBusy(): boolean {
     return [...this.#states.values()].some((state) => state.isBusy)
   }

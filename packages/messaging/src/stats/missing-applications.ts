@@ -35,6 +35,15 @@ export class MissingApplications {
       if (!this.#isMissing(application)) this.#calls.delete(application)
   }
 
+  /** Returns the applications for which a call has recently found no node. */
+  applications(): string[] {
+    this.prune()
+    const nowMs = this.#clock.nowMs()
+    return [...this.#calls.entries()]
+      .filter(([, { lastMs }]) => nowMs - lastMs < missedMs)
+      .map(([name]) => name)
+  }
+
   /** @param isOverBudget an exhausted error budget is reported at once, and so is its cause */
   problems(isOverBudget: (application: string) => boolean): HealthProblem[] {
     this.prune()

@@ -30,6 +30,7 @@ export function healthOf(
     layers.messaging.handlerHealth(),
     layers.messaging.storeHealth(),
     ...(layers.foreignMembers?.health() ?? []),
+    ...(layers.outsiders?.health() ?? []),
     ...layers.messaging.jobHealth(),
     ...layers.messaging.topics.health(),
     ...(layers.schedules?.health() ?? []),

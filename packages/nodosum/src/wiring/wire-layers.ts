@@ -1,4 +1,4 @@
-import type { ForeignMembers } from '@nodosum/discovery/internal'
+import type { ForeignMembers, Outsiders } from '@nodosum/discovery/internal'
 import type { ScheduleService } from '@nodosum/jobs/schedules'
 import type { Logger } from '@nodosum/kernel'
 import type { Quorum } from '@nodosum/quorum'
@@ -13,6 +13,7 @@ import { createMembership, type Membership } from './membership.ts'
 import { createMessaging, type Messaging } from './messaging.ts'
 import { NetworkHooks, openNetwork } from './network.ts'
 import type { NodePorts } from './node-ports.ts'
+import { createOutsiders } from './outsiders.ts'
 import { startQuorum } from './quorum.ts'
 import { createSchedules } from './schedules.ts'
 import { connectSecurity, openSecurity } from './security.ts'
@@ -28,6 +29,8 @@ export interface Layers extends Base, Membership, Sessions, Messaging {
   readonly network: Network
   /** Null if the store has no table of nodes, or this node has to join through it anyway. */
   readonly foreignMembers: ForeignMembers | null
+  /** Null unless the node has `join.alone` and a table of nodes. */
+  readonly outsiders: Outsiders | null
   /** Null if the node has neither voters nor a store for locks. */
   readonly quorum: Quorum | null
   /** Null without `quorum`. */
@@ -57,6 +60,7 @@ export async function wireLayers(
     const sessions = await openSessions(base, security, network, hooks, members)
     const foreignMembers = createForeignMembers(base, security, membership)
     const messaging = createMessaging(base, security, membership, sessions, foreignMembers)
+    const outsiders = createOutsiders(base, membership, messaging)
 
     // Connect. Nothing is awaited here, so no event arrives between two subscriptions.
     connectMembership(base, network, hooks, membership, sessions, messaging)
@@ -76,10 +80,11 @@ export async function wireLayers(
     const quorum = await startQuorum(base, security, members, messaging, sessions, foreignMembers)
     if (mayHaveMessages(config)) await whenAvailable(() => messaging.messaging.openOutbox())
     await foreignMembers?.watch()
+    void outsiders?.watch()
     await startTracing(base, membership, messaging.messaging)
     const schedules =
       quorum && createSchedules(base, security, members, messaging, sessions, quorum)
-    const layers = { ...base, ...members, ...sessions, ...messaging }
+    const layers = { ...base, ...members, ...sessions, ...messaging, outsiders }
     return { ...layers, security, peerSecurity, network, quorum, schedules, foreignMembers }
   } catch (error) {
     await cleanup.run()

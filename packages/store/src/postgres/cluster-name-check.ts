@@ -8,8 +8,9 @@ export async function checkClusterName(
   cluster: string,
   logger: Logger,
 ): Promise<void> {
+  // A row with port 0 is that of a node with `join.alone`, and outlives a killed one.
   const text = `SELECT DISTINCT cluster FROM ${schema}.nodes
-    WHERE NOT EXISTS (SELECT FROM ${schema}.nodes WHERE cluster = $1) ORDER BY cluster LIMIT 10`
+    WHERE port <> 0 AND NOT EXISTS (SELECT FROM ${schema}.nodes WHERE cluster = $1) ORDER BY cluster LIMIT 10`
   // A client's role may lack the right to read this table.
   const rows = await connection.run(text, [cluster]).catch(() => [])
   if (rows.length === 0) return

@@ -63,6 +63,14 @@ export class PostgresRegistry implements NodeRegistry {
     return (await this.#renew(text, self, limit)).map(parseRow)
   }
 
+  async renewAlone(
+    { bootId, nodeId }: Pick<NodeRegistration, 'bootId' | 'nodeId'>,
+    { backdatedMs, expiryMs }: { readonly backdatedMs: number; readonly expiryMs: number },
+  ): Promise<void> {
+    const self = { bootId, nodeId, hosts: [], port: 0, keyIds: ['alone'], isMember: false }
+    await this.#renew(renewAloneSql(this.#table), self, backdatedMs, backdatedMs + expiryMs)
+  }
+
   /** Also deletes the rows of abandoned clusters, and those that a clock correction has left in the future. */
   async prune(ageMs: number): Promise<void> {
     await this.#run(
@@ -116,6 +124,18 @@ function renewSql(table: string): string {
       host(inet_client_addr()))
     ON CONFLICT (cluster, boot_id) DO UPDATE SET renewed = clock_timestamp(),
       key_ids = excluded.key_ids, member = excluded.member`
+}
+
+/** It also prunes, because a database that only such nodes use has no member to do so. */
+function renewAloneSql(table: string): string {
+  return `WITH expired AS (DELETE FROM ${table} WHERE (cluster, boot_id) IN (SELECT cluster, boot_id FROM ${table}
+      WHERE port = 0 AND boot_id <> $2::text AND extract(epoch FROM clock_timestamp() - renewed)
+        > CASE cluster WHEN $1::text THEN $9::text::float8 / 1000 ELSE 86400 END
+      FOR UPDATE SKIP LOCKED))
+    INSERT INTO ${table} (cluster, boot_id, node_id, hosts, port, key_ids, member, renewed)
+    VALUES ($1::text, $2::text, $3::text, $4::text, $5::text::int, $6::text, $7::text::boolean,
+      clock_timestamp() - $8::text::float8 * interval '1 ms')
+    ON CONFLICT (cluster, boot_id) DO UPDATE SET renewed = excluded.renewed`
 }
 
 function listSql(table: string, limit: string): string {

@@ -27,9 +27,11 @@ export class PostgresSurvey {
   /** Lists the clusters that have nodes, jobs, dead letters, registers, stored schedules or pauses. */
   async clusters(schema: string): Promise<string[]> {
     const at = quoted(schema)
-    const queries = ['nodes', 'messages', 'dead_letters', 'registers'].map(
+    const queries = ['messages', 'dead_letters', 'registers'].map(
       (table) => `SELECT DISTINCT cluster COLLATE "C" FROM ${at}.${table}`,
     )
+    // A row with port 0 is that of a node with `join.alone`, and outlives a killed one.
+    queries.push(`SELECT cluster COLLATE "C" FROM ${at}.nodes WHERE port <> 0`)
     // The schema of an earlier release lacks these two tables, and an app may have others with their names.
     if ((await this.#names(`SELECT 1 WHERE ${hasJobTablesSql}`, at)).length > 0)
       queries.push(

@@ -1,0 +1,37 @@
+import { Outsiders } from '@nodosum/discovery/internal'
+import type { MembershipService } from '@nodosum/membership'
+import type { Base } from './base.ts'
+import type { Messaging } from './messaging.ts'
+
+/** Returns null unless the node has `join.alone` as its only way to find a cluster, and a table of nodes. */
+export function createOutsiders(
+  { config, nodeId, bootId, scheduler, logger, cleanup }: Base,
+  membership: MembershipService,
+  { messaging, directory }: Messaging,
+): Outsiders | null {
+  const { join, discovery, profile, client, store, cluster, voters } = config
+  if (join.alone !== true || discovery !== undefined || profile === 'development' || client)
+    return null
+  const registry = store?.openRegistry?.({ cluster })
+  if (registry === undefined) return null
+  // A record that stays behind expires, and the application may already have ended its pool.
+  cleanup.add(() => registry.close().catch(() => undefined))
+  if (registry.renewAlone === undefined) return null
+  const outsiders = new Outsiders({
+    registry: {
+      list: registry.list.bind(registry),
+      renewAlone: registry.renewAlone.bind(registry),
+    },
+    self: { nodeId, bootId },
+    members: () => membership.members().filter(({ state }) => state !== 'failed'),
+    memberFeatures: () => [
+      ...messaging.memberFeatures(),
+      ...(voters === undefined ? [] : ['the locks and schedules of its voters']),
+    ],
+    scheduler,
+    logger,
+  })
+  cleanup.add(() => outsiders.close())
+  directory.hasOutsiders = () => outsiders.names.length > 0
+  return outsiders
+}
