@@ -5,6 +5,8 @@ import { createParser } from 'eventsource-parser'
 import type { Access } from './admin-access.ts'
 import { NoAdminPort, type Portless } from './connection/portless.ts'
 import { type exitCodes, Failure, failureOf } from './failure.ts'
+import { printNotice } from './output.ts'
+import { noteResponse } from './partial-answer.ts'
 
 const timeoutMsDefault = 15_000
 
@@ -157,9 +159,11 @@ export class AdminClient {
     const { url, ...init } = requestOf(new URL('http://localhost'), path, options)
     try {
       const response = await connection.fetch(new Request(url, init), this.#member)
+      const headers = Object.fromEntries(response.headers)
+      reportOutsiders(headers, response.ok)
       if (!response.ok) throw problemOf(response.status, await response.text(), url)
       const body = response.body === null ? Readable.from([]) : Readable.fromWeb(response.body)
-      return Object.assign(body, { headers: Object.fromEntries(response.headers) })
+      return Object.assign(body, { headers })
     } catch (error) {
       throw failureOf(error)
     }
@@ -209,9 +213,15 @@ export class AdminClient {
       throw unreachable(base, error)
     }
     const { statusCode = 0 } = answer
+    reportOutsiders(answer.headers, statusCode < 400)
     if (statusCode < 400) return answer
     throw problemOf(statusCode, await textOf(answer), base, token !== null)
   }
+}
+
+function reportOutsiders(headers: IncomingMessage['headers'], isSuccess: boolean): void {
+  const notice = noteResponse(headers, isSuccess ? 'success' : 'failure')
+  if (notice !== null) printNotice(notice)
 }
 
 function requestOf(base: URL, path: string, options: CallOptions) {

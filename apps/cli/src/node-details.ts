@@ -3,7 +3,7 @@ import type { AdminClient } from './admin-client.ts'
 import { type AdminFlags, adminCommand, createClient } from './admin-command.ts'
 import { Failure } from './failure.ts'
 import { fetchProcesses, nodeTable } from './node-names.ts'
-import { joinLines, show } from './output.ts'
+import { joinLines, showByNode } from './output.ts'
 import { emptyText, reportSkipped, type Skipped } from './skipped-nodes.ts'
 
 /** The number of nodes queried concurrently. */
@@ -61,7 +61,7 @@ export function detailCommand<Part>(
           nodes,
         )
       }
-      show(flags, details, () => {
+      showByNode(flags, details, () => {
         const first = format(spec) ?? emptyText(spec.none, skipped)
         const second = spec.below && format(spec.below)
         return second ? joinLines([first, '', second]) : first

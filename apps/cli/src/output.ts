@@ -7,6 +7,7 @@ import { stripVTControlCharacters } from 'node:util'
 import { redactSecrets } from '@nodosum/kernel/internal'
 import type { OutputConfiguration } from 'commander'
 import { invocation } from './invocation.ts'
+import { withOutsiders } from './partial-answer.ts'
 import { joinLines, keepLines, paint, toTerminal } from './terminal-text.ts'
 
 export { joinLines, keepLines, paint, toTerminal }
@@ -69,7 +70,17 @@ export function show<Data>(
   data: Data,
   render: (data: Data) => string,
 ): void {
-  write(flags.json === true ? formatJson(data) : render(data))
+  write(flags.json === true ? formatJson(withOutsiders(data)) : render(data))
+}
+
+/** Like `show`, for an object whose keys are node ids. A script would take any further key for a node. */
+export function showByNode<Data extends Readonly<Record<string, unknown>>>(
+  flags: { readonly json?: boolean },
+  data: Data,
+  render: (data: Data) => string,
+): void {
+  const entries = Object.entries(data).map(([node, value]) => [node, withOutsiders(value)])
+  write(flags.json === true ? formatJson(Object.fromEntries(entries)) : render(data))
 }
 
 /** Formats a table with columns as wide as their longest cell. Cells may contain colour codes. */

@@ -35,6 +35,7 @@ import { voters } from './commands/voters.ts'
 import { exitCodes, Failure } from './failure.ts'
 import { invocation } from './invocation.ts'
 import { commanderOutput, keepLines, printError } from './output.ts'
+import { beginAnswer } from './partial-answer.ts'
 import { suggestArgument } from './unknown-names.ts'
 
 /** Registers one command with its flags, example and action. */
@@ -97,6 +98,8 @@ export async function run(argv: readonly string[]): Promise<number> {
   let running: Command | undefined
   const program = nodosum().hook('preAction', (_, command) => {
     running = command
+    const group = command.parent?.parent ? `${command.parent.name()} ` : ''
+    beginAnswer(group + command.name())
   })
   try {
     await program.parseAsync(argv, { from: 'user' })

@@ -34,6 +34,8 @@ export interface AdminSource {
   liveness(): ProbeAnswer
   /** Readiness probe: whether the process should receive traffic. */
   readiness(): ProbeAnswer
+  /** The running processes that use the node's database, but that it cannot ask. @internal */
+  outsiders?(): readonly string[]
   /** The node's current certificate, and the CA that client certificates must chain to. */
   credentials(): Credentials
   /**

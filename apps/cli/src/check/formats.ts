@@ -1,5 +1,6 @@
 import type { VerdictProblem } from '@nodosum/admin'
 import { formatJson, joinLines, paint, table } from '../output.ts'
+import { withOutsiders } from '../partial-answer.ts'
 import { type CheckResult, type Level, levels } from './rules.ts'
 
 /** Status levels, least severe first. `unknown` ranks below `warning` and `critical`. */
@@ -34,7 +35,9 @@ export const formats = {
   },
 
   json(results: readonly CheckResult[], list?: ProblemList): string {
-    return formatJson({ level: worstOf(results), checks: results, problems: list?.problems })
+    return formatJson(
+      withOutsiders({ level: worstOf(results), checks: results, problems: list?.problems }),
+    )
   },
 
   /** Metrics for the textfile collector of the Prometheus node exporter. */

@@ -5,6 +5,7 @@ import { examineOptions, type OptionsFlags, withOptionsSource } from '../examine
 import { exitCodes, Failure } from '../failure.ts'
 import { invocation } from '../invocation.ts'
 import { joinLines, paint, write } from '../output.ts'
+import { withOutsiders } from '../partial-answer.ts'
 
 interface Flags extends OptionsFlags, AdminFlags {}
 
@@ -25,7 +26,7 @@ export function doctor(program: Command): void {
       let last: Result | undefined
       for await (const result of resultsOf(argv, flags)) {
         last = result
-        write(flags.json === true ? JSON.stringify(result) : render(result))
+        write(flags.json === true ? JSON.stringify(withOutsiders(result)) : render(result))
       }
       if (last?.status !== 'ok') invocation().exitCode = exitCodes.failed
     })

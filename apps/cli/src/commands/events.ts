@@ -4,6 +4,7 @@ import type { AdminClient } from '../admin-client.ts'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
 import { integerIn } from '../format.ts'
 import { paint, printNotice, write } from '../output.ts'
+import { withOutsiders } from '../partial-answer.ts'
 
 interface Flags extends AdminFlags {
   readonly follow?: boolean
@@ -48,7 +49,7 @@ const colours = { debug: 'dim', info: 'green', warn: 'yellow', error: 'red' } as
 
 /** With `--json`, prints one line per event, so that a pipe can process them as they arrive. */
 function print(event: ClusterEvent, flags: AdminFlags): void {
-  if (flags.json === true) return write(JSON.stringify(event))
+  if (flags.json === true) return write(JSON.stringify(withOutsiders(event)))
   const time = new Date(event.atMs).toLocaleTimeString('en-GB')
   const name = paint(colours[event.level], event.event.padEnd(20))
   // Every node reports a member's change, so the lines would otherwise look like repeats.

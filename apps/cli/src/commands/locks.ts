@@ -7,7 +7,8 @@ import { duration } from '../format.ts'
 import { invocation } from '../invocation.ts'
 import { type Details, fetchDetails } from '../node-details.ts'
 import { fetchProcesses, nodeTable } from '../node-names.ts'
-import { printNotice, show } from '../output.ts'
+import { printNotice, showByNode } from '../output.ts'
+import { isPartial } from '../partial-answer.ts'
 import { revokeLock } from './revoke-lock.ts'
 
 interface Flags extends AdminFlags {
@@ -40,10 +41,11 @@ async function list(flags: Flags): Promise<void> {
   const warnings = warningsOf(report)
   const rows = rowsOf(details, report?.locks ?? [], flags.node)
   const nodes = await fetchProcesses(client, Object.keys(details))
-  show(flags, details, () => {
+  showByNode(flags, details, () => {
     if (rows.length > 0)
       return nodeTable(['NODE', 'LOCK', 'TOKEN', 'HELD FOR', 'WAITERS'], rows, nodes)
-    if (warnings.length + Object.keys(skipped).length === 0) return 'No locks are held.'
+    if (warnings.length + Object.keys(skipped).length === 0 && !isPartial())
+      return 'No locks are held.'
     return 'It is unknown whether locks are held. The nodes that respond report none.'
   })
   for (const warning of warnings) printNotice(warning)

@@ -4,7 +4,7 @@ import type { Command } from 'commander'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
 import { ago, bytes, milliseconds, percent } from '../format.ts'
 import { processCells } from '../node-names.ts'
-import { paintState, show, table } from '../output.ts'
+import { paintState, showByNode, table } from '../output.ts'
 
 type Rows = Readonly<Record<string, NodeRow>>
 
@@ -31,7 +31,7 @@ export function members(program: Command): void {
       // The queried node may stop meanwhile, and the first answer has all but the load.
       rows = await read().catch(() => rows)
     }
-    show(flags, rows, render)
+    showByNode(flags, rows, render)
   })
 }
 

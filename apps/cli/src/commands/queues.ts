@@ -6,6 +6,7 @@ import { methodName } from '../format.ts'
 import { invocation } from '../invocation.ts'
 import { request } from '../job-request.ts'
 import { joinLines, printNotice, show } from '../output.ts'
+import { isPartial } from '../partial-answer.ts'
 import { suggestApplication, suggestMethod } from '../unknown-names.ts'
 
 type Pauses = Pick<JobOverview, 'paused'>
@@ -45,7 +46,7 @@ async function pause(application: string, flags: QueueFlags): Promise<void> {
     ),
     ...nodes.unconfirmed.map((node) => `${node} has not confirmed the pause: it is not responding`),
   ]
-  const note = gaps.length === 0 ? '' : ', but some nodes may still start them'
+  const note = gaps.length === 0 && !isPartial() ? '' : ', but some nodes may still start them'
   show(flags, nodes, () => `Jobs of ${nameOf(application, method)} are paused${note}`)
   await suggestMethod(flags, application)
   if (gaps.length === 0) return

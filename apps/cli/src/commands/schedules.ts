@@ -5,6 +5,7 @@ import { Failure } from '../failure.ts'
 import { duration, integerIn, methodName, milliseconds, shortError } from '../format.ts'
 import { request } from '../job-request.ts'
 import { joinLines, printNotice, show, table } from '../output.ts'
+import { isPartial } from '../partial-answer.ts'
 import { reportRestricted } from '../skipped-nodes.ts'
 import { suggestApplication } from '../unknown-names.ts'
 
@@ -99,7 +100,8 @@ async function list(flags: AdminFlags): Promise<void> {
     ...(rows.length > 0 ? [table(head, rows)] : []),
     ...(stored?.schedules.length ? ['Stored schedules:', storedTable(stored)] : []),
   ]
-  const none = obstacle === undefined ? 'No schedules.' : 'No schedules in code.'
+  const complete = obstacle === undefined ? 'No schedules.' : 'No schedules in code.'
+  const none = isPartial() ? 'This node declares none, but other processes may.' : complete
   show(flags, { ...response, stored }, () => (tables.length === 0 ? none : joinLines(tables)))
   if (obstacle !== undefined) printNotice(obstacle)
   reportRestricted(stored?.isRestricted, 'schedules')

@@ -4,6 +4,7 @@ import type { AdminClient } from '../admin-client.ts'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
 import { milliseconds, bytes as sizeOf } from '../format.ts'
 import { paint, printNotice, write } from '../output.ts'
+import { withOutsiders } from '../partial-answer.ts'
 
 interface Flags extends AdminFlags {
   readonly node?: string
@@ -48,7 +49,8 @@ function printNodes({ followed, silent }: TappedNodes): void {
 }
 
 function print({ calls, dropped }: TapUpdate, flags: Flags): void {
-  for (const call of calls) write(flags.json === true ? JSON.stringify(call) : lineOf(call))
+  for (const call of calls)
+    write(flags.json === true ? JSON.stringify(withOutsiders(call)) : lineOf(call))
   for (const [node, count] of Object.entries(dropped)) {
     printNotice(`${count} calls on ${node} not shown: rate limit reached`)
   }

@@ -3,6 +3,7 @@ import type { Command } from 'commander'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
 import { invocation } from '../invocation.ts'
 import { write } from '../output.ts'
+import { withOutsiders } from '../partial-answer.ts'
 
 export function top(program: Command): void {
   adminCommand(program, {
@@ -14,7 +15,7 @@ export function top(program: Command): void {
     const client = await createClient(flags)
     if (flags.json === true) {
       const { liveReports } = await import('../top/live-reports.ts')
-      for await (const report of liveReports(client)) write(JSON.stringify(report))
+      for await (const report of liveReports(client)) write(JSON.stringify(withOutsiders(report)))
     } else if (invocation().stdin.isTTY && invocation().stdout.isTTY) {
       const { showLive } = await import('../top/live-view.ts')
       await showLive(client)

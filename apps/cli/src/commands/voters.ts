@@ -2,7 +2,7 @@ import type { NodeLocks } from '@nodosum/admin'
 import type { Command } from 'commander'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
 import { type Details, fetchDetails } from '../node-details.ts'
-import { joinLines, paint, show, table } from '../output.ts'
+import { joinLines, paint, show, showByNode, table } from '../output.ts'
 import { emptyText, type Skipped } from '../skipped-nodes.ts'
 
 export function voters(program: Command): void {
@@ -17,7 +17,7 @@ export function voters(program: Command): void {
   }).action(async (flags: AdminFlags) => {
     const client = await createClient(flags)
     const { details, skipped } = await fetchDetails<NodeLocks>(client, 'locks')
-    show(flags, votersOf(details), (known) => render(known, skipped))
+    showByNode(flags, votersOf(details), (known) => render(known, skipped))
   })
   adminCommand(group, {
     usage: 'change <node...>',

@@ -84,7 +84,7 @@ async function openClient(
     return await connectAsClient({ ...options, discovery: { seeds } }, variables)
   throw new Failure(
     'unavailable',
-    'the database lists no running node. Start one, or pass --seeds if the nodes use another discovery',
+    'the database lists no running node. Start one, or pass --seeds if the nodes use another discovery, or the --url of an admin port if they have join.alone',
     { code: 'ERR_NODOSUM_NOT_CONNECTED' },
   )
 }

@@ -67,10 +67,12 @@ export function sum(values: readonly number[]): number {
 
 /** Returns the problems of all applications, the most urgent kind and then the largest first. @param countedMs when the jobs were counted */
 export function jobProblems(
-  { applications, paused }: JobOverview,
+  { applications, paused, outsiders }: JobOverview,
   countedMs: number,
 ): JobProblem[] {
   const all = applications
+    // A process outside the cluster may be the worker.
+    .map((one) => (outsiders && one.workers === 0 ? { ...one, workers: null } : one))
     .flatMap((one) => [...problemsOf(one, countedMs)])
     .filter(
       ({ application, kind }) =>

@@ -56,7 +56,7 @@ export function schedulesLead(
   report: ScheduleReport,
   stored: StoredSchedulePage | null = null,
 ): { title: string; text: string } {
-  const { schedules, unknown, unchecked = [], atMs } = report
+  const { schedules, unknown, unchecked = [], outsiders = [], atMs } = report
   if (unknown.length > 0) {
     return {
       title: 'The state of the schedules is unknown',
@@ -78,6 +78,12 @@ export function schedulesLead(
     return {
       title: `${plural(dead.length, 'stored schedule')} ${dead.length === 1 ? 'needs' : 'need'} attention`,
       text: `Of those listed below, the last run of ${list(dead)} has failed.`,
+    }
+  }
+  if (outsiders.length > 0) {
+    return {
+      title: 'Schedules may be missing',
+      text: `This node has join.alone, so it cannot list the schedules that only ${list(outsiders)} declare${outsiders.length === 1 ? 's' : ''}.`,
     }
   }
   if (schedules.length === 0) {

@@ -37,6 +37,7 @@ it.each<[string, JobOverview]>([
   ],
   ['No jobs are pending', overviewOf({}, { completed: [0, 1], failed: [60, 0] })],
   ['mail has no worker', overviewOf({ waiting: 1 }, { workers: 0 })],
+  ['1 job waiting', { ...overviewOf({ waiting: 1 }, { workers: 0 }), outsiders: ['worker'] }],
   [
     'mail has a backlog',
     overviewOf({ waiting: 1, oldestDueMs: 560_000 }, { verdicts: ['backlog'] }),

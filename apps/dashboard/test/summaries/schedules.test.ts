@@ -33,3 +33,8 @@ it('does not call a schedule healthy if its current run could not be looked up',
   const report = { ...recordSchedules({ nextMs: atMs }), unchecked: ['report'] }
   expect(schedulesLead(report).title).toMatch(/is unknown$/)
 })
+
+it('does not claim a complete list beside processes outside the cluster', () => {
+  const report = { atMs, schedules: [], unknown: [], outsiders: ['worker'] }
+  expect(schedulesLead(report).title).toBe('Schedules may be missing')
+})

@@ -113,6 +113,9 @@ export function httpApi(dependencies: HttpApiDependencies): CallHandler {
   app.use(async (context, next) => {
     if (dependencies.allowsAnyHost !== true) checkHost(context.req.raw, hosts)
     await next()
+    // An error gets the header too, because what was not found may be on one of them.
+    const { outsiders = [] } = context.var
+    if (outsiders.length > 0) context.res.headers.set('Nodosum-Outsiders', outsiders.join(', '))
   })
   for (const route of routes) {
     app.on(route.method, route.path.replaceAll(/\{(\w+)\}/g, ':$1'), (context) => {
@@ -150,7 +153,7 @@ export function httpApi(dependencies: HttpApiDependencies): CallHandler {
 
 interface Caller {
   readonly Bindings: MountedCall & { readonly client: ClientStatus }
-  readonly Variables: { user: string | undefined }
+  readonly Variables: { user: string | undefined; outsiders: readonly string[] | undefined }
 }
 
 /** Content security policy: same-origin assets only, and no inline code but our own. */
@@ -183,6 +186,7 @@ async function answer(
   if (route.scope !== null && !sufficientScopes(route.scope).some((one) => scopes.includes(one))) {
     throw accessDenied(route.scope, caller, credentials, dependencies)
   }
+  if (route.scope !== null) context.set('outsiders', service.source.outsiders?.())
   // A list with previews shows payloads, although its route needs only the read scope.
   const hasPreviews = scopes.includes('payloads') && context.req.query().previews === 'true'
   const isSensitive =

@@ -41,6 +41,8 @@ export interface JobOverview {
   readonly paused?: readonly Queue[] | null | undefined
   /** Absent unless a stored schedule was found in this node's store. */
   readonly hasStoredSchedules?: boolean | undefined
+  /** The processes outside the cluster, whose workers and attempts are missing. Absent if there are none. */
+  readonly outsiders?: readonly string[] | undefined
 }
 
 interface Member extends ProcessFacts {

@@ -31,6 +31,8 @@ export interface ScheduleReport {
   readonly unchecked?: readonly string[] | undefined
   /** Whether `jobs.setSchedule` has stored any. Absent if that is unknown. */
   readonly hasStoredSchedules?: boolean | undefined
+  /** The processes outside the cluster, whose schedules may be missing. Absent if there are none. */
+  readonly outsiders?: readonly string[] | undefined
 }
 
 /** One page of the schedules that `jobs.setSchedule` has stored. */

@@ -115,6 +115,7 @@ async function loadAdmin(
       },
       liveness: () => probes.liveness(),
       readiness: () => probes.readiness(),
+      outsiders: () => layers.outsiders?.names ?? [],
       credentials: () => layers.security.identity,
       verifyClient: (chainDer) => layers.security.verifyClient(chainDer),
       metricsText: async () => metricsText(await joined),

@@ -16,6 +16,7 @@ import { requireJob, requireJobByOwnId, requireResult } from './job-lookup.ts'
 import { inspectorOf, jobsOf, restriction, unsupported } from './job-ports.ts'
 import { keptJob, overview, result } from './job-schemas.ts'
 import { jobSearchRoutes } from './job-search-routes.ts'
+import { outsidersOf } from './outsiders.ts'
 
 const path = '/api/v1/jobs'
 
@@ -62,6 +63,7 @@ export function jobRoutes(service: AdminService): readonly ApiRoute[] {
           applications,
           ...pauses,
           ...schedules,
+          ...outsidersOf(service),
           ...restriction(service),
         })
       },

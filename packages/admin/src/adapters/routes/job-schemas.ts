@@ -1,9 +1,11 @@
 /** The responses of the job routes. */
+
 import type { JobCounts, JobState } from '@nodosum/kernel'
 import { z } from 'zod'
 import type { JobGroups, JobPage, JobResult, KeptJob, MissingNode } from '../../core/job.ts'
 import type { JobOverview } from '../../core/job-overview.ts'
 import { jsonDescription } from '../json-values.ts'
+import { outsiders } from './outsiders.ts'
 
 const at = z.number().describe('Unix time in milliseconds')
 export const state: z.ZodType<JobState> = z.enum([
@@ -181,4 +183,5 @@ export const overview: z.ZodType<JobOverview> = z.object({
   missing,
   paused,
   hasStoredSchedules: z.boolean().optional().describe('Absent unless one was found'),
+  outsiders,
 })

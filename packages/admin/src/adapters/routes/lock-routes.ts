@@ -54,8 +54,14 @@ export function lockRoutes(service: AdminService): readonly ApiRoute[] {
         schema: lockReport,
       },
       timeoutMs: 4_000,
-      run: async ({ deadline, query: { search } }) =>
-        Response.json(await readClusterLocks(service.node, service.scheduler, search, deadline)),
+      run: async ({ deadline, query: { search } }) => {
+        const report = await readClusterLocks(service.node, service.scheduler, search, deadline)
+        const outside = (service.source.outsiders?.() ?? []).map((name) => ({
+          node: name,
+          reason: 'outside the cluster, because this node has join.alone',
+        }))
+        return Response.json({ ...report, unknown: [...report.unknown, ...outside] })
+      },
     }),
     apiRoute({
       method: 'post',

@@ -6,6 +6,7 @@ import type { ClusterSchedules } from '../../ports.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { notFound, unavailable } from '../problem.ts'
 import { failure } from './job-schemas.ts'
+import { outsiders, outsidersOf } from './outsiders.ts'
 import { storedScheduleRoutes } from './stored-schedule-routes.ts'
 
 const path = '/api/v1/schedules'
@@ -74,6 +75,7 @@ export function scheduleRoutes(service: AdminService): readonly ApiRoute[] {
             .optional()
             .describe('The schedules whose current job could not be looked up'),
           hasStoredSchedules: z.boolean().optional().describe('Absent if that is unknown'),
+          outsiders,
         }),
       },
       timeoutMs: 2_000,
@@ -82,7 +84,7 @@ export function scheduleRoutes(service: AdminService): readonly ApiRoute[] {
           readSchedules(service, scopes, deadline),
           hasStoredSchedules(service, deadline),
         ])
-        return Response.json({ ...report, hasStoredSchedules: hasStored })
+        return Response.json({ ...report, hasStoredSchedules: hasStored, ...outsidersOf(service) })
       },
     }),
     ...storedScheduleRoutes(service),
