@@ -33,7 +33,7 @@ export class Redialer {
     if (lastedMs >= stableAfterMs) entry.redials = 0
     if (entry.dial !== null || entry.redial !== null || entry.isAccepting) return
     const { scheduler, random, backoffMaxMs } = this.#dependencies
-    const graceMs = session.wasDialedByPeer ? dialedGraceMs : 0
+    const graceMs = session.isRedialedByPeer ? dialedGraceMs : 0
     const most = backoffMs(baseMs, backoffMaxMs, entry.redials)
     const jitteredMs = entry.redials === 0 ? 0 : random.float() * most
     entry.redials += 1

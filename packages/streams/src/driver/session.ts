@@ -244,9 +244,14 @@ export class Session implements ConnectionHost {
     return !this.#connections.wasClosedIdle || this.#core.awaitsResponse
   }
 
-  /** Whether the peer dialed the last connection. If so, the peer redials first. */
+  /** Whether the peer dialed the last connection. */
   get wasDialedByPeer(): boolean {
     return this.#connections.lastDialer === this.peer
+  }
+
+  /** Whether the peer is expected to redial. After an idle close, only the end that has new work dials. @internal */
+  get isRedialedByPeer(): boolean {
+    return this.wasDialedByPeer && !this.#connections.wasClosedIdle
   }
 
   /** Bytes that the peer has not acknowledged. */
