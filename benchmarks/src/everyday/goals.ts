@@ -1,5 +1,6 @@
-/** The goals for everyday traffic. `of` is a case, and `to` the subject to divide by. */
+/** The goals for everyday traffic. `of` is a case, and `to` the subject or the other case to divide by. */
 import { type Goal, type GoalResult, goalBaseline, judge } from '../goals.ts'
+import { median } from '../statistics.ts'
 import { everydayCases } from './cases.ts'
 import { type Figure, figuresOf, type Run, ratiosOf, runsOf } from './runs.ts'
 
@@ -38,6 +39,7 @@ export const everydayGoals: readonly ReturnType<typeof goalFor>[] = [
     goalFor(name, 'failedCalls', { atMost: 0 }),
   ),
   goalFor('hubs-100', 'connections', { atMost: 700 }),
+  goalFor('hubs-100', 'p99Ms', { to: 'cold-100', atMost: 1.5, aim: 1.1 }),
 ]
 
 export function roundsNeeded(processes: number): number {
@@ -60,7 +62,18 @@ export function checkEverydayGoals(
     const isValid =
       !isOtherBaseline &&
       ours.every((run) => run.failure === undefined && run.traffic.warmUpS === warmUpS)
-    const values = to === undefined ? figuresOf(ours, figure) : ratiosOf(runs, of, figure, to)
-    return judge(goal, isValid ? values : [], roundsNeeded(processes))
+    return judge(goal, isValid ? valuesOf(runs, of, figure, to) : [], roundsNeeded(processes))
   })
+}
+
+function valuesOf(runs: readonly Run[], of: string, figure: Figure, to?: string): number[] {
+  const ours = runsOf(runs, of, 'nodosum')
+  if (to === undefined) return figuresOf(ours, figure)
+  if (!everydayCases.has(to)) return ratiosOf(runs, of, figure, to)
+  // Two cases share no round, so each run is divided by the other case's median on the same code and processor.
+  const others = runsOf(runs, to, 'nodosum').filter(
+    ({ version, machine }) => version === ours[0]?.version && machine.cpu === ours[0].machine.cpu,
+  )
+  const theirs = figuresOf(others, figure)
+  return theirs.length === 0 ? [] : figuresOf(ours, figure).map((one) => one / median(theirs))
 }
