@@ -124,3 +124,74 @@ it('a call to a node that is killed behind a hub ends as soon as without hubs', 
   expect(behindHub.code).toBe(direct.code)
   expect(behindHub.ms).toBeLessThan(direct.ms + 2_000)
 })
+
+it.each([1, 2, 3])(
+  'a lost zone with most of the hubs fails no call between survivors (seed %i)',
+  async (seed) => {
+    const { cluster, hubs, spokes, traffic, twice } = await hubCluster(16, undefined, seed)
+    const zone = hubs.slice(1)
+    cluster.partition(
+      zone,
+      cluster.nodes.map(({ id }) => id).filter((id) => !zone.includes(id)),
+    )
+    const errors = await cluster.run(traffic(spokes, 3_000, 25), { withinMs: 60_000 })
+    expect([zone.length, errors, twice()]).toEqual([3, [], []])
+  },
+)
+
+it('one silent hub delays the calls of other pairs by at most 3 s', async () => {
+  const { cluster, hubs, spokes, everyPair } = await hubCluster(10)
+  await everyPair(spokes)
+  cluster.pause(hubs[0] as string)
+  const startMs = cluster.nowMs()
+  await everyPair(spokes)
+  expect(cluster.nowMs() - startMs).toSatisfy((ms) => ms > 1_000 && ms < 3_000)
+})
+
+it('no call waits for its peer to dial after a hub has left', async () => {
+  const { cluster, hubs, everyPair, pay } = await hubCluster(12)
+  await everyPair(cluster.nodes)
+  const leaving = cluster.node(hubs[0] as string)
+  await cluster.run(leaving.drain().then(() => leaving.close()))
+  await cluster.advance(60_000)
+  const nodes = cluster.nodes.filter((node) => node !== leaving)
+  const times: number[] = []
+  for (const [at, from] of nodes.entries())
+    for (const to of nodes.slice(at + 1)) {
+      const startMs = cluster.nowMs()
+      await cluster.run(pay(from, to, 0))
+      times.push(cluster.nowMs() - startMs)
+    }
+  expect(Math.max(...times)).toBeLessThan(50)
+})
+
+it('a cut between a hub and a member is logged once, and a killed hub is not', async () => {
+  const { cluster, hubs, spokes, detours, traffic, pay } = await hubCluster(14)
+  const [cutOff, killed] = hubs as [string, string]
+  const member = spokes[0].id
+  await cluster.kill(killed)
+  cluster.cut(cutOff, member)
+  cluster.cut(member, cutOff)
+  await cluster.run(traffic(spokes.slice(0, 3), 60_000, 500), { withinMs: 90_000 })
+  // Some of these new sessions try the hub that cannot reach the member.
+  await cluster.run(Promise.all(spokes.slice(3).map((from) => pay(from, spokes[0]))))
+  const ofMember = detours.filter(({ peer_id }) => peer_id === cutOff)
+  expect(ofMember).toMatchObject([{ via: expect.toBeOneOf(hubsOf(spokes[0]).hubs) }])
+  expect(detours.filter(({ peer_id }) => peer_id !== cutOff && peer_id !== member)).toEqual([])
+  const { droppedRecords, droppedByReason } = hubsOf(cluster.node(cutOff))
+  expect(droppedRecords).toBeGreaterThan(0)
+  expect(droppedByReason).toEqual({ unreachable: droppedRecords, backlog: 0, refused: 0 })
+})
+
+it.each([200, 700, 1_200, 1_700])(
+  'a hub that goes silent %i ms into a call delays its reply by at most 4 s',
+  async (afterMs) => {
+    const { cluster, spokes, everyPair } = await hubCluster(10)
+    const [a, b] = spokes
+    await everyPair([a, b])
+    const call = a.request(shop.pay, { id: -1, ms: afterMs + 1 }, { to: b.id, timeoutMs: 60_000 })
+    await cluster.advance(afterMs)
+    cluster.pause(viaOf(a, b) as string)
+    expect(await cluster.run(call, { withinMs: 4_000 })).toBe(-1)
+  },
+)

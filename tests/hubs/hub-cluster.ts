@@ -45,7 +45,11 @@ export async function hubCluster(
   })
   const ignore = () => undefined
   const warn = ({ event }: { event?: string }) => void warnings.push(String(event))
-  const logger = { debug: ignore, info: ignore, warn, error: warn, child: () => logger }
+  const detours: Record<string, unknown>[] = []
+  const info = (fields: Record<string, unknown>) => {
+    if (fields.event === 'relay.used') detours.push(fields)
+  }
+  const logger = { debug: ignore, info, warn, error: warn, child: () => logger }
   const cluster = await createTestCluster({
     nodes: Array.from({ length: size }, (_, index) => `shop-${index}`),
     time: 'virtual',
@@ -90,6 +94,7 @@ export async function hubCluster(
     spokes,
     notes,
     warnings,
+    detours,
     sleep,
     pay,
     everyPair,

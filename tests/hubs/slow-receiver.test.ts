@@ -36,7 +36,7 @@ it('hubs hold little for a receiver that does not read, which later gets each me
   await cluster.run(sending)
   await cluster.advance(10_000)
 
-  expect(ofHubs().some(({ droppedRecords }) => droppedRecords > 0)).toBe(true)
+  expect(ofHubs().some(({ droppedByReason }) => Number(droppedByReason?.backlog) > 0)).toBe(true)
   expect(waitingBytes).toBeLessThan(1.1 * relayedBufferBytesMax)
   expect(ofHubs().map((hub) => hub.waitingBytes)).toEqual([0, 0])
   const expected = names.flatMap((name) => [0, 1, 2, 3, 4].map((number) => `${name} ${number}`))

@@ -113,6 +113,7 @@ export interface MetricsSnapshot {
         readonly isHub: boolean
         readonly routes: readonly unknown[]
         readonly rerouted: number
+        readonly droppedByReason?: Readonly<Record<string, number>>
         readonly waitingBytes: number
       })
     | undefined

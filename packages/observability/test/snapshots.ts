@@ -146,6 +146,7 @@ export function snapshotOf(options: {
       forwardedRecords: 0,
       forwardedBytes: 0,
       droppedRecords: 0,
+      droppedByReason: { unreachable: 0, backlog: 0, refused: 0 },
       sentDirect: 0,
     },
     relays: {

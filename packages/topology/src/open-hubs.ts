@@ -1,15 +1,16 @@
 import { type NodeId, NodosumError, silentLogger } from '@nodosum/kernel'
 import { systemRandom, systemScheduler } from '@nodosum/kernel/node'
+import { addRoute } from './add-route.ts'
 import { usesHubs } from './core/hub-choice.ts'
 import { Hubs, type HubsDependencies } from './hubs/hubs.ts'
-import type { HubMembers, HubSession, HubSessions } from './hubs/ports.ts'
+import type { HubMembers, HubSessions } from './hubs/ports.ts'
 import { type TopologyOptions, topologyOptions } from './options.ts'
 import type { Dial } from './ports.ts'
 
 /** Options of {@link openHubs}. Defaults: the system's clock and random generator, and no logging. */
 export interface OpenHubsOptions
   extends Partial<Pick<HubsDependencies, 'scheduler' | 'random' | 'logger'>> {
-  /** The result of `openSessions` in `@nodosum/streams`. Its `dial`, `onAttached`, `onTunnel` and `close` are wrapped. */
+  /** The result of `openSessions` in `@nodosum/streams`. The hubs register with it, and close with it. */
   readonly sessions: HubSessions & {
     readonly self: { readonly nodeId: NodeId }
     dial: Dial
@@ -30,7 +31,7 @@ export interface OpenHubsOptions
  */
 export function openHubs(given: OpenHubsOptions): Hubs {
   const { sessions, membership, scheduler = systemScheduler(), random = systemRandom() } = given
-  const { dial, onAttached, self } = sessions
+  const { dial, self } = sessions
   if (!usesHubs(membership.get(self.nodeId))) {
     const message = 'openHubs needs a membership that announces it: pass tags: hubTags()'
     throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
@@ -46,13 +47,10 @@ export function openHubs(given: OpenHubsOptions): Hubs {
     random,
     logger: given.logger ?? silentLogger,
   })
-  // The sessions use only those members of a transport's connection that a circuit has too.
-  sessions.dial = async (peer, options) => (hubs.dial(peer) as never) ?? (await dial(peer, options))
-  sessions.onAttached = (session: HubSession, attached: { readonly connection: object }) => {
-    hubs.attached(session, attached.connection)
-    onAttached?.(session as never, attached as never)
-  }
-  const closeSessions = sessions.close.bind(sessions)
-  sessions.close = () => closeSessions().finally(() => hubs.close())
+  addRoute(sessions, {
+    dial: (peer) => hubs.dial(peer),
+    attached: (session, { connection }) => hubs.attached(session, connection),
+    close: () => hubs.close(),
+  })
   return hubs
 }

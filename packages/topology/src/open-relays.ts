@@ -1,8 +1,9 @@
 import { type Connection, type HostPort, type NodeId, silentLogger } from '@nodosum/kernel'
 import { systemRandom, systemScheduler } from '@nodosum/kernel/node'
+import { addRoute } from './add-route.ts'
 import { relayTags } from './core/relay-tags.ts'
 import { type TopologyOptions, topologyOptions } from './options.ts'
-import type { ClusterMember, Dial, Link, OverStreams, RelaySessions } from './ports.ts'
+import type { ClusterMember, Dial, OverStreams, RelaySessions } from './ports.ts'
 import { Relays, type RelaysDependencies } from './relays.ts'
 
 /** Options of {@link openRelays}. Defaults: the system's clock and random generator, and no logging. */
@@ -10,7 +11,7 @@ export interface OpenRelaysOptions
   extends Partial<
     Pick<RelaysDependencies<never>, 'checkPort' | 'scheduler' | 'random' | 'logger'>
   > {
-  /** The result of `openSessions` in `@nodosum/streams`. Its `dial`, `onAttached` and `onTunnel` are replaced. */
+  /** The result of `openSessions` in `@nodosum/streams`. The relays register with it, and replace its `dial`. */
   readonly sessions: RelaySessions & {
     readonly self: { readonly nodeId: NodeId }
     readonly peers: ReadonlyMap<NodeId, HostPort>
@@ -58,8 +59,9 @@ export async function openRelays(given: OpenRelaysOptions): Promise<Relays> {
     logger: given.logger ?? silentLogger,
   })
   sessions.dial = (peer, options) => relays.dial(peer, options)
-  sessions.onAttached = ({ peer }: Pick<Link, 'peer'>, { connection }: Pick<Link, 'connection'>) =>
-    relays.topology.attached({ peer, connection })
+  addRoute(sessions, {
+    attached: ({ peer }, { connection }) => relays.topology.attached({ peer, connection }),
+  })
   await relays.topology.transport.listen((connection) => sessions.accept(connection))
   relays.topology.membersChanged()
   return relays

@@ -92,8 +92,24 @@ export interface RelaySession extends Pick<Link, 'peer' | 'openTunnel'> {
   askForRenewal(): void
 }
 
+/** What a search for another route may ask of the direct links. @internal */
+export interface DirectLinks {
+  isDirect(connection: Link['connection']): boolean
+  /** Has the link tested, unless the member's host shows that it is only busy. */
+  reportUnresponsive(member: NodeId): void
+}
+
+/** What relays register with the session table. @internal */
+export interface RelayRoute {
+  takeTunnel?(session: RelaySession, tunnel: Tunnel): boolean
+  carries?(connection: Link['connection']): boolean
+  attached?(session: RelaySession, attached: Pick<Link, 'connection'>): void
+}
+
 /** A `SessionTable` of `@nodosum/streams`. */
 export interface RelaySessions {
+  /** @internal */
+  addRoute?(route: RelayRoute): void
   onTunnel: ((session: never, tunnel: never) => void) | null
   onAttached: ((session: never, attached: never) => void) | null
   isTunnelled?: ((session: never) => boolean) | null

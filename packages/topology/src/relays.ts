@@ -8,9 +8,10 @@ import type {
 } from '@nodosum/kernel'
 import { busyMsOf, type MemberSource } from '@nodosum/kernel/internal'
 import { systemScheduler } from '@nodosum/kernel/node'
+import { addRoute } from './add-route.ts'
 import { cohortTag, toRelayMember } from './core/relay-tags.ts'
 import { GossipForwarding } from './driver/gossip-forwarding.ts'
-import type { Hubs } from './hubs/hubs.ts'
+import type { DetourSource, Hubs } from './hubs/hubs.ts'
 import type {
   ClusterMember,
   ClusterMembers,
@@ -22,6 +23,7 @@ import type {
   Tunnel,
 } from './ports.ts'
 import { Topology, type TopologyDependencies } from './topology.ts'
+import { decodeRoute } from './wire/route.ts'
 
 /** Debounce time for member changes, which come in bursts. */
 const refreshMs = 50
@@ -59,12 +61,12 @@ export interface RelaysDependencies<Pool extends RelayPool>
   /** Creates the pool of relayed connections. The caller must start the pool's listener. */
   readonly createPool: (settings: RelayedPoolSettings) => Pool
   /** The node's hubs, if it uses them. A relay needs connections of its own, which a session through a hub lacks. */
-  readonly hubs?: () => Pick<Hubs, 'carries' | 'link'> | null
+  readonly hubs?: () => (Pick<Hubs, 'carries' | 'link'> & DetourSource) | null
   /** Probes a TCP port, like `checkTcpPort` of `@nodosum/membership`. */
   readonly checkPort: (at: HostPort, signal: AbortSignal) => Promise<'open' | 'refused' | 'silent'>
 }
 
-/** Connects a {@link Topology} to sessions, connection pools and a member list. Sets `sessions.onTunnel`. */
+/** Connects a {@link Topology} to sessions, connection pools and a member list. It takes the tunnels of relays from `sessions`. */
 export class Relays<Pool extends RelayPool = RelayPool> {
   readonly topology: Topology
   /** The pool of relayed connections. */
@@ -95,6 +97,9 @@ export class Relays<Pool extends RelayPool = RelayPool> {
       isAnswered: (peer) => direct.isDialAnswered?.(peer) === true,
       isSuspected: (peer) => members.get(peer)?.state === 'suspect',
       relayed: (peer, dialed) => this.pool.dial(peer, dialed),
+      // The result goes only to the sessions, which use no member of a connection that a circuit lacks.
+      detour: (peer, links) =>
+        deps.hubs?.()?.detour?.(peer, links) as Promise<Connection> | undefined,
       knock: async (peer, signal) => {
         const [address] = members.get(peer)?.addresses ?? []
         if (address === undefined || address.tcpPort === 0) return 'silent'
@@ -143,15 +148,10 @@ export class Relays<Pool extends RelayPool = RelayPool> {
         probeTimeoutMs: Math.max(own.probeTimeoutMs, relayedProbeMs),
       }),
     })
-    sessions.isTunnelled = ({ attached }: RelaySession) =>
-      attached !== null && this.topology.routeOf(attached.connection) !== null
-    sessions.onTunnel = (session: RelaySession, tunnel: Tunnel) => {
-      this.#applyChanges()
-      const link = this.#linkOf(session)
-      // Tunnels are allowed only over direct connections.
-      if (link === null) tunnel.bytes.reset(0)
-      else this.topology.arrived(tunnel, link)
-    }
+    addRoute(sessions, {
+      carries: (connection) => this.topology.routeOf(connection) !== null,
+      takeTunnel: (session, tunnel) => this.#takeTunnel(session, tunnel),
+    })
   }
 
   /** Dials a member, directly or through relays. */
@@ -226,6 +226,16 @@ export class Relays<Pool extends RelayPool = RelayPool> {
     this.topology.close()
     await this.pool.close?.()
     await this.topology.transport.close()
+  }
+
+  #takeTunnel(session: RelaySession, tunnel: Tunnel): boolean {
+    if (decodeRoute(tunnel.head) === null) return false
+    this.#applyChanges()
+    const link = this.#linkOf(session)
+    // Tunnels are allowed only over direct connections.
+    if (link === null) tunnel.bytes.reset(0)
+    else this.topology.arrived(tunnel, link)
+    return true
   }
 
   /** Applies pending member changes. Call it before choosing a route, which cannot be changed later. */

@@ -24,7 +24,7 @@ import { Relay, type RelayCounters } from './driver/relay.ts'
 import { RelayTransport } from './driver/relay-transport.ts'
 import { SilentLinks } from './driver/silent-links.ts'
 import type { TopologyOptions } from './options.ts'
-import type { Dial, Link, Links, OverStreams, RelayMember, Tunnel } from './ports.ts'
+import type { Dial, DirectLinks, Link, Links, OverStreams, RelayMember, Tunnel } from './ports.ts'
 
 /** The connection that currently carries the session with a member. */
 export interface ActiveConnection {
@@ -55,6 +55,8 @@ export interface TopologyDependencies {
   readonly isSuspected?: (peer: NodeId) => boolean
   /** Dials a member over {@link Topology.transport}, usually through a connection pool. */
   readonly relayed: Dial
+  /** Takes the place of `relayed` for a member, unless it returns undefined. @internal */
+  readonly detour?: (peer: NodeId, links: DirectLinks) => Promise<Connection> | undefined
   readonly knock: ProbeHost
   /** Pings the direct and relayed connections to a member and replaces those that do not respond. */
   readonly probe: (peer: NodeId) => void
@@ -155,10 +157,14 @@ export class Topology {
       !this.#dialer.needsRelay(peer) && !load.isHigh(scheduler.nowMs()) && staysFar(peer)
     this.#transport = new RelayTransport({ ...routing, over: deps.over, latency, isFar })
     this.#neighbours = new NeighbourLinks({ self, links, linkOpener, scheduler })
+    const directLinks: DirectLinks = {
+      isDirect: (connection) => this.routeOf(connection) === null,
+      reportUnresponsive,
+    }
     this.#dialer = new PathDialer({
       ...probing,
       direct,
-      relayed: deps.relayed,
+      relayed: (peer, dialed) => deps.detour?.(peer, directLinks) ?? deps.relayed(peer, dialed),
       isQueued: (peer) => deps.isQueued?.(peer) === true,
       isAnswered: deps.isAnswered,
       isSuspected: deps.isSuspected,

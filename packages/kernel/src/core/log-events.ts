@@ -323,7 +323,8 @@ const events = {
   },
   'relay.used': {
     levels: ['info', 'debug'],
-    meaning: 'A node is reached through a relay; `debug` in large clusters, where this is normal.',
+    meaning:
+      'A node is reached through a relay, or through another hub because the link between a hub and a member has failed; `debug` in large clusters, where relays are normal.',
   },
   'server.cut_off': {
     levels: ['warn'],

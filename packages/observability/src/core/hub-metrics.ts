@@ -1,4 +1,4 @@
-import { type Metric, single } from './metric.ts'
+import { by, type Metric, single } from './metric.ts'
 
 /** Metrics of hubs. A node without the option `hubs` has none of these series. */
 export const hubMetrics: readonly Metric[] = [
@@ -44,6 +44,13 @@ export const hubMetrics: readonly Metric[] = [
     type: 'counter',
     help: 'Records that this node could not forward, because their receiver was unreachable or too slow. Their sessions send the data again.',
     samples: ({ snapshot }) => single(snapshot.hubs?.droppedRecords),
+  },
+  {
+    name: 'nodosum_hub_drops_total',
+    type: 'counter',
+    help: 'The dropped records by reason: unreachable (no link to the receiver), backlog (the receiver is too slow) or refused (this node is no hub, or the receiver is no member with hubs).',
+    labels: ['reason'],
+    samples: ({ snapshot }) => by('reason', snapshot.hubs?.droppedByReason),
   },
   {
     name: 'nodosum_hub_sent_direct_total',

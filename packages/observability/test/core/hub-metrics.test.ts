@@ -15,6 +15,7 @@ it('exports one series for each figure of the hubs, however many members there a
     forwardedRecords: 5,
     forwardedBytes: 6,
     droppedRecords: 7,
+    droppedByReason: { unreachable: 4, backlog: 3 },
     sentDirect: 8,
     waitingBytes: 9,
   }
@@ -26,6 +27,8 @@ it('exports one series for each figure of the hubs, however many members there a
     'nodosum_hub_forwarded_records_total 5',
     'nodosum_hub_forwarded_bytes_total 6',
     'nodosum_hub_dropped_records_total 7',
+    'nodosum_hub_drops_total{reason="unreachable"} 4',
+    'nodosum_hub_drops_total{reason="backlog"} 3',
     'nodosum_hub_sent_direct_total 8',
     'nodosum_hub_waiting_bytes 9',
   ])

@@ -49,6 +49,7 @@ import {
 } from './peer-entry.ts'
 import { Redialer } from './redialer.ts'
 import { Session, type SessionDependencies } from './session.ts'
+import type { SessionRoute } from './session-route.ts'
 import type { SessionSnapshot } from './session-snapshot.ts'
 
 /** Reset code for a tunnel without a consumer: "TUNN". */
@@ -69,7 +70,7 @@ export class SessionTable {
   onHeard: ((peer: NodeId) => void) | null = null
   /** Returns the 16 bytes that an accepted peer gets as `peerKeysDigest`, if any. */
   keysDigest: (() => Uint8Array | undefined) | null = null
-  /** Called for each tunnel that a peer opens. If null, incoming tunnels are reset. */
+  /** Called for each tunnel that a peer opens, other than those of hubs and relays. If null, such tunnels are reset. */
   onTunnel: ((session: Session, tunnel: Tunnel) => void) | null = null
   /** Whether a session runs through the tunnels of other sessions, which then close after it. */
   isTunnelled: ((session: Session) => boolean) | null = null
@@ -89,6 +90,7 @@ export class SessionTable {
   readonly #redialer: Redialer
   readonly #peers: PeerEntries
   readonly #reaper: LaneReaper
+  readonly #routes: SessionRoute[] = []
   #local: Session | null = null
   #members: MemberSessions | null = null
   #closed = false
@@ -129,6 +131,7 @@ export class SessionTable {
       probePort: async (peer) => (await this.probePort?.(peer)) ?? 'silent',
       onClosed: (session) => this.#ended(session),
       onTunnel: (session, tunnel) => {
+        if (this.#routes.some((route) => route.takeTunnel?.(session, tunnel))) return
         if (this.onTunnel === null) tunnel.bytes.reset(tunnelRefusedCode)
         else this.onTunnel(session, tunnel)
       },
@@ -324,6 +327,11 @@ export class SessionTable {
       })
   }
 
+  /** Registers a route beside the hooks, which remain free for the program. @internal */
+  addRoute(route: SessionRoute): void {
+    this.#routes.push(route)
+  }
+
   async close(): Promise<void> {
     if (this.#closed) return
     this.#closed = true
@@ -334,10 +342,17 @@ export class SessionTable {
       if (entry.session !== null) all.push(entry.session)
     }
     const close = (session: Session): Promise<void> => session.close('node closed')
-    const tunnelled = all.filter((session) => this.isTunnelled?.(session) === true)
+    const tunnelled = all.filter((session) => this.#isTunnelled(session))
     if (tunnelled.length > 0) await Promise.all(tunnelled.map(close))
     await Promise.all(all.map(close))
     this.#peers.clear()
+    for (const route of this.#routes) route.close?.()
+  }
+
+  #isTunnelled(session: Session): boolean {
+    const connection = session.attached?.connection
+    const isCarried = connection && this.#routes.some((route) => route.carries?.(connection))
+    return isCarried === true || this.isTunnelled?.(session) === true
   }
 
   /** Returns why a peer is refused. A quarantined peer may resume its session, so no message is stranded. */
@@ -384,7 +399,8 @@ export class SessionTable {
     entry.dialAbort = abort
     let connection: Connection | null = null
     try {
-      connection = await this.#dial(peer, abort)
+      for (const route of this.#routes) connection ??= route.dial?.(peer) ?? null
+      connection = await (connection ?? this.#dial(peer, abort))
     } catch (error) {
       if (this.#closed) throw shutDown()
       if (!entry.isAccepting && attachedSession(entry) === null) {
@@ -478,7 +494,9 @@ export class SessionTable {
     }
     session.attach(established)
     if (session.attached !== null) {
-      this.onAttached?.(session, session.attached)
+      const { attached } = session
+      for (const route of this.#routes) route.attached?.(session, attached)
+      this.onAttached?.(session, attached)
       this.#members?.attached(session.peer)
       for (const found of [...entry.waiters]) found(session)
     }

@@ -37,6 +37,8 @@ export interface HubCounters {
   readonly sentDirect: number
 }
 
+type DropReason = 'unreachable' | 'backlog' | 'refused'
+
 /** The work of a hub. It never stops reading, which would hold up other pairs, and keeps nothing per circuit. */
 export class HubForwarder {
   readonly counters: { -readonly [Name in keyof HubCounters]: number } = {
@@ -45,10 +47,13 @@ export class HubForwarder {
     droppedRecords: 0,
     sentDirect: 0,
   }
+  readonly droppedByReason: Record<DropReason, number> = { unreachable: 0, backlog: 0, refused: 0 }
   readonly #deps: ForwarderDependencies
   readonly #load: LoadMonitor
   /** For each member, those that have exchanged frames with it. They are told when it is gone. */
   readonly #partners = new Map<Trunk, Set<Trunk>>()
+  /** How many records wait for each trunk that is still opening. They are dropped if it never does. */
+  readonly #queued = new WeakMap<Trunk, number>()
   /** The pair that each member was last told to connect directly. */
   readonly #lastSentAway = new WeakMap<Trunk, { readonly name: NodeId; readonly atMs: number }>()
 
@@ -65,11 +70,13 @@ export class HubForwarder {
     // Only a new circuit is worth a dial. Any other has ended with the trunk that it ran on.
     const mayDial = frame.type === frameType.open && mayForwardTo(name)
     const to = mayDial ? trunks.ensure(name) : trunks.get(name)
-    if (to === undefined || to === from || !mayForwardTo(name)) return this.#drop(from, name, frame)
+    if (to === from || !mayForwardTo(name)) return this.#drop('refused', from, name, frame)
+    if (to === undefined) return this.#drop('unreachable', from, name, frame)
     if (this.#isFull(to)) {
       if (this.#justSentAway(from) !== name) this.#sendDirect(from, name)
-      return this.#drop(from, name, frame)
+      return this.#drop('backlog', from, name, frame)
     }
+    if (to.state === 'opening') this.#queued.set(to, (this.#queued.get(to) ?? 0) + 1)
     this.#addPartner(to, from)
     this.#addPartner(from, to)
     this.counters.forwardedRecords += 1
@@ -80,6 +87,7 @@ export class HubForwarder {
   }
 
   lost(trunk: Trunk): void {
+    if (trunk.connection === null) this.#countDrops('unreachable', this.#queued.get(trunk) ?? 0)
     for (const partner of this.#partners.get(trunk) ?? []) {
       this.#partners.get(partner)?.delete(trunk)
       partner.send({ kind: recordKind.gone, name: trunk.peer, frame: null })
@@ -101,10 +109,15 @@ export class HubForwarder {
     else partners.add(partner)
   }
 
-  #drop(from: Trunk, name: NodeId, { type }: Frame): void {
-    this.counters.droppedRecords += 1
+  #drop(reason: DropReason, from: Trunk, name: NodeId, { type }: Frame): void {
+    this.#countDrops(reason, 1)
     // The sender answers `gone` with `close`, and a lost probe needs no notice.
     if (type !== frameType.close && type < frameType.probe) notify(from, recordKind.gone, name)
+  }
+
+  #countDrops(reason: DropReason, count: number): void {
+    this.droppedByReason[reason] += count
+    this.counters.droppedRecords += count
   }
 
   #justSentAway(from: Trunk): NodeId | null {

@@ -5,16 +5,17 @@ import {
   type Logger,
   listNames,
   type NodeId,
-  type NodosumError,
+  NodosumError,
   type PeerIdentity,
   type Random,
   type Scheduler,
   type TableSizes,
   type TimerHandle,
 } from '@nodosum/kernel'
+import { addRoute } from '../add-route.ts'
 import { mayBeHub, usesHubs } from '../core/hub-choice.ts'
 import type { TopologyOptions } from '../options.ts'
-import type { Dial, Tunnel } from '../ports.ts'
+import type { Dial, DirectLinks } from '../ports.ts'
 import {
   type Frame,
   frameType,
@@ -24,10 +25,12 @@ import {
 } from '../wire/hub-records.ts'
 import { Circuit } from './circuit.ts'
 import { Circuits } from './circuits.ts'
+import { Detours } from './detours.ts'
 import { DirectPairs, windowMs } from './direct-pairs.ts'
 import { type HubCounters, HubForwarder } from './hub-forwarder.ts'
 import { HubLinks } from './hub-links.ts'
 import type { HubMembers, HubSession, HubSessions, SessionConnection } from './ports.ts'
+import { Probes } from './probes.ts'
 import { RouteWatch } from './route-watch.ts'
 import type { Trunk } from './trunk.ts'
 import { Trunks } from './trunks.ts'
@@ -44,7 +47,7 @@ const ownBacklogBytes = 134_217_728
 /** Dependencies of {@link Hubs}. */
 export interface HubsDependencies {
   readonly self: NodeId
-  /** `onTunnel` and `isTunnelled` are wrapped. */
+  /** The hubs take their own tunnels from it. */
   readonly sessions: HubSessions
   /** This node's tags must include those of `hubTags`. */
   readonly members: HubMembers
@@ -77,6 +80,14 @@ export interface HubsSnapshot extends HubCounters {
   readonly rerouted: number
   /** The bytes that wait for slow receivers. */
   readonly waitingBytes: number
+  /** `droppedRecords` by reason: the hub had no link to the receiver, its backlog was full, or it does not forward there. */
+  readonly droppedByReason?: Readonly<Record<'unreachable' | 'backlog' | 'refused', number>>
+}
+
+/** What relays need to leave a silent hub to the other hubs. */
+export interface DetourSource {
+  /** @internal */
+  readonly detour?: (peer: NodeId, links: DirectLinks) => Promise<SessionConnection> | undefined
 }
 
 /** The part of a pool's `ConnectionUse` that a trunk changes. */
@@ -100,7 +111,9 @@ export class Hubs {
   readonly #links: HubLinks
   readonly #circuits: Circuits
   readonly #forwarder: HubForwarder
+  readonly #probes = new Probes()
   readonly #watch: RouteWatch
+  readonly #detours: Detours
   readonly #pairs: DirectPairs
   /** The hub for a member's next circuit, after its last route has stalled. Each sweep empties it. */
   readonly #preferred = new Map<NodeId, NodeId>()
@@ -125,9 +138,13 @@ export class Hubs {
         this.#links.lost(trunk)
         this.#forwarder.lost(trunk)
         this.#leave(trunk)
+        // Without a connection, the trunk has never opened.
+        if (trunk.connection === null)
+          void this.#detours.linkFailed(trunk.peer, this.#others(trunk.peer))
       },
     })
     this.#trunks = trunks
+    this.#detours = new Detours({ probes: this.#probes, scheduler, logger: deps.logger })
     this.#links = new HubLinks({ self, members, trunks, scheduler, random })
     this.#pairs = new DirectPairs({ link: (peer) => trunks.link(peer), options, scheduler })
     this.#forwarder = new HubForwarder({
@@ -139,7 +156,8 @@ export class Hubs {
         (trunks.get(member) !== undefined || usesHubs(members.get(member))),
     })
     this.#watch = new RouteWatch({
-      otherThan: (trunk) => random.pick(this.#links.working().filter((one) => one !== trunk)),
+      probes: this.#probes,
+      othersThan: (trunk) => this.#others(trunk.peer),
       expectedDelayMs: (member) => members.expectedDelayMs(member),
       reroute: (circuit, via) => this.#reroute(circuit, via),
       giveUp: (circuit) => this.#reject(circuit),
@@ -164,19 +182,22 @@ export class Hubs {
       },
       onEnded: (circuit, reason) => this.#ended(circuit, reason),
     })
-    const { onTunnel, isTunnelled } = sessions
-    sessions.onTunnel = (session: HubSession, tunnel: Tunnel) => {
-      if (isTrunkHead(tunnel.head)) trunks.arrived(session, tunnel)
-      else if (onTunnel === null) tunnel.bytes.reset(0)
-      else onTunnel(session as never, tunnel as never)
-    }
-    sessions.isTunnelled = (session: HubSession) =>
-      this.carries(session.attached?.connection) || isTunnelled?.(session as never) === true
+    addRoute(sessions, {
+      carries: (connection) => this.carries(connection),
+      takeTunnel: (session, tunnel) => {
+        if (!isTrunkHead(tunnel.head)) return false
+        this.#detours.forget(session.peer)
+        trunks.arrived(session, tunnel)
+        return true
+      },
+    })
     members.watch({
       stale: () => this.#links.membersChanged(),
       changed: ({ member: { nodeId, state } }) => {
         const trunk = trunks.get(nodeId)
-        if (trunk !== undefined && state !== 'alive' && state !== 'suspect') this.#leave(trunk)
+        if (state === 'alive' || state === 'suspect') return
+        this.#detours.forget(nodeId)
+        if (trunk !== undefined) this.#leave(trunk)
       },
     })
     this.#links.membersChanged()
@@ -217,6 +238,30 @@ export class Hubs {
     if (this.#deps.isDistrusted?.(peer) === true) return null
     const trunk = this.#links.pick(peer, this.#preferred.get(peer))
     return trunk && this.#circuits.dial(trunk, peer)
+  }
+
+  /**
+   * Opens a connection to a hub whose direct path is silent, through another hub that has just reached it. A search for
+   * relays would open a link to each relay, and every member would start one when a hub goes silent.
+   * Returns undefined if the member is no hub, or no other hub works over a direct connection.
+   *
+   * @internal
+   */
+  detour(peer: NodeId, links: DirectLinks): Promise<SessionConnection> | undefined {
+    if (!this.#links.isHub(peer) || this.#deps.isDistrusted?.(peer) === true) return undefined
+    const others = this.#others(peer).filter(
+      ({ connection }) => connection && links.isDirect(connection),
+    )
+    if (others.length === 0) return undefined
+    return this.#detours.find(peer, others).then((via) => {
+      if (via?.state === 'open') {
+        this.#detours.report(peer, via)
+        return this.#circuits.dial(via, peer)
+      }
+      // This node may be cut off from all hubs. It gets its relays once the pool has given their links up.
+      for (const trunk of others) links.reportUnresponsive(trunk.peer)
+      throw new NodosumError('ERR_NODOSUM_NO_ROUTE', `no other hub has reached ${peer}`)
+    })
   }
 
   /** Resolves once the member's session does not run through a hub. */
@@ -290,6 +335,7 @@ export class Hubs {
       rerouted: this.#rerouted,
       waitingBytes: this.#trunks.backlog.bytes,
       ...this.#forwarder.counters,
+      droppedByReason: { ...this.#forwarder.droppedByReason },
     }
   }
 
@@ -310,6 +356,12 @@ export class Hubs {
     this.#links.close()
     this.#watch.close()
     this.#trunks.close()
+    this.#detours.close()
+  }
+
+  /** Returns the trunks of the working hubs other than this member. */
+  #others(peer: NodeId): Trunk[] {
+    return this.#links.working().filter((trunk) => trunk.peer !== peer)
   }
 
   /** Whether the hubs decide how this node is connected to the member. Otherwise it is dialed as without them. */
@@ -322,7 +374,7 @@ export class Hubs {
       if (kind === recordKind.busy) this.#pairs.connect(name, sentAwayMs)
       else if (this.#circuits.gone(trunk, name)) this.#pairs.hold(name, unreachedMs)
     } else if (kind === recordKind.forward) this.#forwarder.forward(trunk, name, frame)
-    else if (frame.type === frameType.probed) this.#watch.probed(frame.circuit)
+    else if (frame.type === frameType.probed) this.#probes.answered(frame.circuit, trunk)
     else if (frame.type === frameType.probe)
       trunk.send({ kind: recordKind.forward, name, frame: { ...frame, type: frameType.probed } })
     else this.#deliver(trunk, name, frame)

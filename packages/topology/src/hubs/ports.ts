@@ -1,7 +1,7 @@
 /** What hubs need from the sessions and the member list. */
 import type { ByteStream, CloseReason, Connection, HostPort, NodeId } from '@nodosum/kernel'
 import type { MemberSource } from '@nodosum/kernel/internal'
-import type { ClusterMember } from '../ports.ts'
+import type { ClusterMember, Tunnel } from '../ports.ts'
 
 /** A connection as a session uses it: a transport's, or a circuit through a hub. */
 export interface SessionConnection {
@@ -33,8 +33,19 @@ export interface HubSession {
   retire(attached: HubAttachment): boolean
 }
 
+/** What hubs register with the session table. @internal */
+export interface HubRoute {
+  dial?(peer: NodeId): SessionConnection | null
+  takeTunnel?(session: HubSession, tunnel: Tunnel): boolean
+  carries?(connection: object): boolean
+  attached?(session: HubSession, attached: HubAttachment): void
+  close?(): void
+}
+
 /** A `SessionTable` of `@nodosum/streams`. */
 export interface HubSessions {
+  /** @internal */
+  addRoute?(route: HubRoute): void
   onTunnel: ((session: never, tunnel: never) => void) | null
   isTunnelled: ((session: never) => boolean) | null
   get(peer: NodeId): HubSession | null

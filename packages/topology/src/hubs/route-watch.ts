@@ -1,6 +1,6 @@
 import { afterCoarse, type NodeId, type Scheduler, type TimerHandle } from '@nodosum/kernel'
-import { frameType, noBytes, recordKind } from '../wire/hub-records.ts'
 import type { Circuit } from './circuit.ts'
+import type { Probes } from './probes.ts'
 import type { Trunk } from './trunk.ts'
 
 const checkMs = 1_000
@@ -9,14 +9,14 @@ const checkMs = 1_000
 const owedSilenceMs = 500
 const workSilenceMs = 1_500
 
-/** How long a ping may take before the peer is probed through another hub. */
+/** How long a ping may take before the peer is probed through the other hubs. */
 const pingMs = 400
 
-/** After the other hub has reached the peer, the ping gets this long again, or a multiple of that probe's time. */
+/** After another hub has reached the peer, the ping gets this long again, or a multiple of that probe's time. */
 const patienceMinMs = 600
 const patiencePerProbe = 8
 
-/** A probe that is unanswered for this long is repeated through any hub. */
+/** A probe that is unanswered for this long ends its test, and the next check may begin another. */
 const probeTimeoutMs = 3_000
 
 /** A dial that no hub has got through in this time is made directly. It has outlasted a call's default timeout. */
@@ -29,8 +29,9 @@ const dialTimeoutMs = 6_000
 const limitPerDelay = 3
 
 interface RouteWatchDependencies {
-  /** Picks the trunk of a working hub other than this one. */
-  otherThan(trunk: Trunk): Trunk | undefined
+  readonly probes: Probes
+  /** Returns the trunks of the working hubs other than this one. */
+  othersThan(trunk: Trunk): readonly Trunk[]
   expectedDelayMs(member: NodeId): number
   /** Makes the circuit's session resume through another hub. */
   reroute(circuit: Circuit, via: Trunk): void
@@ -39,11 +40,29 @@ interface RouteWatchDependencies {
   readonly scheduler: Scheduler
 }
 
+/**
+ * | state        | meaning                                                    | next                      |
+ * | ------------ | ---------------------------------------------------------- | ------------------------- |
+ * | `listening`  | Each check measures the circuit's silence                  | `pinged`                  |
+ * | `pinged`     | A ping is on its way along the circuit                     | `probing`, `listening`    |
+ * | `probing`    | The ping is late, and the other hubs, if any, are tried    | `lastChance`, `listening` |
+ * | `lastChance` | Another hub has reached the peer, so the session will move | `listening`               |
+ */
+type State =
+  | { readonly name: 'listening' | 'pinged' }
+  | { readonly name: 'probing'; readonly endProbe: () => void }
+  | { readonly name: 'lastChance'; readonly via: Trunk }
+
+const listening: State = { name: 'listening' }
+
 interface Watched {
+  readonly circuit: Circuit
+  state: State
   /** When the silence began, unless the peer has been heard since. */
   sinceMs: number
-  /** When the test that is in progress sent its ping. */
-  pingedMs: number | null
+  /** When the latest test sent its ping. */
+  pingedMs: number
+  /** Ends the state. */
   timer: TimerHandle | null
 }
 
@@ -55,9 +74,6 @@ export class RouteWatch {
   readonly #deps: RouteWatchDependencies
   /** The circuits that may have work. */
   readonly #watched = new Map<Circuit, Watched>()
-  /** What to do when a probe is answered, by its number. Each watched circuit has at most one. */
-  readonly #probes = new Map<number, () => void>()
-  #lastProbe = 0
   #timer: TimerHandle | null = null
 
   constructor(deps: RouteWatchDependencies) {
@@ -69,20 +85,40 @@ export class RouteWatch {
     const { scheduler } = this.#deps
     const watched = this.#watched.get(circuit)
     if (watched === undefined) {
-      this.#watched.set(circuit, { sinceMs: scheduler.nowMs(), pingedMs: null, timer: null })
+      const sinceMs = scheduler.nowMs()
+      this.#watched.set(circuit, { circuit, state: listening, sinceMs, pingedMs: 0, timer: null })
       this.#timer ??= afterCoarse(scheduler, checkMs, this.#check)
     } else if (isHeardSince(circuit, watched.sinceMs)) watched.sinceMs = scheduler.nowMs()
   }
 
-  probed(probe: number): void {
-    this.#probes.get(probe)?.()
-  }
-
   close(): void {
     this.#timer?.cancel()
-    for (const { timer } of this.#watched.values()) timer?.cancel()
+    for (const watched of this.#watched.values()) this.#enter(watched, listening)
     this.#watched.clear()
-    this.#probes.clear()
+  }
+
+  /** The only place where a state changes. @param forMs when the new state runs out */
+  #enter(watched: Watched, state: State, forMs?: number): void {
+    const { scheduler } = this.#deps
+    if (watched.state.name === 'probing') watched.state.endProbe()
+    watched.timer?.cancel()
+    watched.state = state
+    const runOut = (): void => {
+      if (watched.state === state) this.#ranOut(watched)
+    }
+    // If this node was blocked, the answer is still unread when the timer fires.
+    watched.timer =
+      forMs === undefined ? null : scheduler.after(forMs, () => scheduler.immediate(runOut))
+  }
+
+  #ranOut(watched: Watched): void {
+    const { circuit, state, pingedMs } = watched
+    const isStalled = circuit.isOpen && !isHeardSince(circuit, pingedMs)
+    if (isStalled && state.name === 'pinged') return this.#probe(watched)
+    this.#enter(watched, listening)
+    if (!isStalled || state.name !== 'lastChance') return
+    circuit.trunk.isStalled = circuit.trunk.heardMs < pingedMs
+    this.#deps.reroute(circuit, state.via)
   }
 
   readonly #check = (): void => {
@@ -93,12 +129,12 @@ export class RouteWatch {
       const slackMs = this.#slackMs(circuit)
       if (isUnanswered && nowMs - watched.sinceMs >= dialTimeoutMs + slackMs)
         this.#deps.giveUp(circuit)
-      if (watched.pingedMs !== null) continue
+      if (watched.state.name !== 'listening') continue
       const { session, heardMs } = circuit
       const silentMs = nowMs - Math.max(watched.sinceMs, heardMs ?? 0)
       const limitMs = session?.awaitsResponse === false ? workSilenceMs : owedSilenceMs
       if (!circuit.isOpen || session?.isIdle === true) this.#watched.delete(circuit)
-      else if (silentMs >= limitMs + slackMs) this.#test(circuit, watched, nowMs)
+      else if (silentMs >= limitMs + slackMs) this.#test(watched, nowMs)
     }
     this.#timer = this.#watched.size === 0 ? null : afterCoarse(scheduler, checkMs, this.#check)
   }
@@ -108,62 +144,32 @@ export class RouteWatch {
     return trunk.isStalled ? 0 : limitPerDelay * this.#deps.expectedDelayMs(peerId)
   }
 
-  #test(circuit: Circuit, watched: Watched, nowMs: number): void {
-    const via = circuit.trunk.isStalled ? this.#deps.otherThan(circuit.trunk) : undefined
+  #test(watched: Watched, nowMs: number): void {
+    const { circuit } = watched
+    // Other hubs may have been lost with this one, so the one that was heard last is the safest.
+    const others = circuit.trunk.isStalled ? this.#deps.othersThan(circuit.trunk) : []
+    const [via] = others.toSorted((one, other) => other.heardMs - one.heardMs)
     if (via !== undefined) return this.#deps.reroute(circuit, via)
     watched.pingedMs = nowMs
     circuit.ping().catch(() => undefined)
-    this.#unlessHeard(circuit, watched, pingMs, () => this.#probe(circuit, watched))
+    this.#enter(watched, { name: 'pinged' }, pingMs)
   }
 
-  #probe(circuit: Circuit, watched: Watched): void {
-    const { otherThan, expectedDelayMs, reroute, scheduler } = this.#deps
-    const { trunk } = circuit
-    // The answer to the ping may only be late, if the cluster has turned out to be slow meanwhile.
-    const isSlow = scheduler.nowMs() - Number(watched.pingedMs) < this.#slackMs(circuit)
-    const via = isSlow ? undefined : otherThan(trunk)
-    const probe = (this.#lastProbe + 1) >>> 0
+  #probe(watched: Watched): void {
+    const { probes, othersThan, expectedDelayMs, scheduler } = this.#deps
+    const { circuit } = watched
     const sentMs = scheduler.nowMs()
-    this.#lastProbe = probe
-    const frame = {
-      type: frameType.probe,
-      circuit: probe,
-      sequence: 0,
-      stream: 0,
-      payload: noBytes,
-    }
-    via?.send({ kind: recordKind.forward, name: circuit.peerId, frame })
-    watched.timer = scheduler.after(probeTimeoutMs, () => {
-      this.#probes.delete(probe)
-      watched.pingedMs = null
-    })
-    if (via === undefined) return
-    this.#probes.set(probe, () => {
-      this.#probes.delete(probe)
-      watched.timer?.cancel()
+    // The answer to the ping may only be late, if the cluster has turned out to be slow meanwhile.
+    const isSlow = sentMs - watched.pingedMs < this.#slackMs(circuit)
+    const endProbe = probes.send(circuit.peerId, isSlow ? [] : othersThan(circuit.trunk), (via) => {
       const patienceMs = Math.max(
         patienceMinMs,
         patiencePerProbe * (scheduler.nowMs() - sentMs),
-        2 * expectedDelayMs(trunk.peer),
+        2 * expectedDelayMs(circuit.trunk.peer),
       )
-      this.#unlessHeard(circuit, watched, patienceMs, () => {
-        trunk.isStalled = trunk.heardMs < Number(watched.pingedMs)
-        watched.pingedMs = null
-        reroute(circuit, via)
-      })
+      this.#enter(watched, { name: 'lastChance', via }, patienceMs)
     })
-  }
-
-  /** Continues the test after a delay, or ends it if the peer has been heard. */
-  #unlessHeard(circuit: Circuit, watched: Watched, delayMs: number, next: () => void): void {
-    const { scheduler } = this.#deps
-    const decide = (): void => {
-      const isOver = !circuit.isOpen || isHeardSince(circuit, Number(watched.pingedMs))
-      if (isOver) watched.pingedMs = null
-      else next()
-    }
-    // If this node was blocked, the answer is still unread when the timer fires.
-    watched.timer = scheduler.after(delayMs, () => scheduler.immediate(decide))
+    this.#enter(watched, { name: 'probing', endProbe }, probeTimeoutMs)
   }
 }
 
