@@ -48,27 +48,34 @@ async function start(at: number): Promise<Node> {
   return node
 }
 
+/** Returns how many connections the other members open to each other while they try to reach this one. */
+async function silence(victim: Node): Promise<object> {
+  const survivors = nodes.filter((node) => node !== victim)
+  const count = (): number => connectionsBesideHubs(survivors, survivors.flatMap(hubsOf))
+  const isPresent = (node: Node): boolean =>
+    node.members().some(({ nodeId, state }) => nodeId === victim.id && state !== 'failed')
+  const before = count()
+  separate(victim, survivors, [victim])
+  for (const node of survivors) call(node, victim).catch(() => undefined)
+  let [most, presentMs] = [before, 0]
+  // The dials go on after it has been declared failed, so the count does too.
+  await until(() => {
+    most = Math.max(most, count())
+    if (survivors.some(isPresent)) presentMs = performance.now()
+    return performance.now() - presentMs > 4_000
+  })
+  return { opened: most - before }
+}
+
 const scenarios: Record<string, (hubs: Node[], spokes: Node[]) => Promise<object>> = {
-  async silent([hub], spokes) {
-    const survivors = nodes.filter((node) => node !== hub)
-    const [first] = spokes as [Node]
-    const before = connectionsBesideHubs(survivors, hubsOf(first))
-    separate(hub as Node, survivors, [hub as Node])
-    for (const node of survivors) call(node, hub as Node).catch(() => undefined)
-    let most = 0
-    await until(() => {
-      const hubs = survivors.flatMap(hubsOf)
-      most = Math.max(most, connectionsBesideHubs(survivors, hubs))
-      return !hubs.includes(hub?.id as string)
-    })
-    return { opened: Math.max(0, most - before) }
-  },
+  'silent hub': ([hub]) => silence(hub as Node),
+  'silent member': (_, [member]) => silence(member as Node),
   async cut([hub], [member]) {
     const pair = [member, hub] as [Node, Node]
     separate(pair[0], [pair[1]], pair)
     const replies = [await call(...pair), await call(pair[1], pair[0])]
-    const isLogged = pair.some(({ id }, at) => detours.get(id)?.has(pair[1 - at]?.id))
-    return { replies, isLogged }
+    await until(() => pair.some(({ id }, at) => detours.get(id)?.has(pair[1 - at]?.id)))
+    return { replies }
   },
   async walled(hubs, [member]) {
     separate(member as Node, hubs, hubs)

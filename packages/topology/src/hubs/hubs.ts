@@ -241,14 +241,18 @@ export class Hubs {
   }
 
   /**
-   * Opens a connection to a hub whose direct path is silent, through another hub that has just reached it. A search for
+   * Opens a connection to a member whose direct path is silent, through a hub that has just reached it. A search for
    * relays would open a link to each relay, and every member would start one when a hub goes silent.
-   * Returns undefined if the member is no hub, or no other hub works over a direct connection.
+   * Returns undefined if the member is neither a hub nor suspect or failed, or if no other hub works over a direct connection.
    *
    * @internal
    */
   detour(peer: NodeId, links: DirectLinks): Promise<SessionConnection> | undefined {
-    if (!this.#links.isHub(peer) || this.#deps.isDistrusted?.(peer) === true) return undefined
+    const { members, isDistrusted } = this.#deps
+    // A silent hub is still dialed after it has lost its role, and any other silent member would cause the same burst.
+    const member = members.get(peer)
+    const isSilent = (member?.state === 'failed' || member?.state === 'suspect') && mayBeHub(member)
+    if (!(isSilent || this.#links.isHub(peer)) || isDistrusted?.(peer) === true) return undefined
     const others = this.#others(peer).filter(
       ({ connection }) => connection && links.isDirect(connection),
     )
