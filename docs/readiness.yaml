@@ -69,6 +69,7 @@ requirements:
   - id: 1.1.1
     requirement: connections per node are limited; at the limit an idle one is evicted, or the new one is rejected with an error code
     status: done
+    note: "The default limit of 1,024 connections does not prevent a full mesh. Hubs and cohorts do (1.1.3)."
     where: packages/transport/src/driver/pool.ts
     tests:
       - tests/network/connections.test.ts
@@ -85,7 +86,7 @@ requirements:
   - id: 1.1.3
     requirement: "cohort topology: connections grow as O(N log N) or better; counts for 100, 1,000 and 10,000 nodes"
     status: done
-    note: "With hubs: true, the connections of quiet pairs grow as O(N log N), also when every node calls every other. Busy pairs and busy topics still connect directly, sessions remain O(N²), and hubs conflict with your own certificates and with cohorts. Without hubs, only the connections to neighbours grow as O(N log N). 100 real processes and 300 simulated nodes have been measured. The counts for 1,000 and 10,000 nodes are computed, not measured."
+    note: "It holds for the mesh and for cohorts: the connections to neighbours grow as O(N log N), and between cohorts only the gateways connect. Calls to other members of a cohort open further connections. With hubs: true, it also holds for quiet pairs when every node calls every other, but hubs cannot be combined with cohorts or your own certificates. Busy pairs and busy topics still connect directly, and sessions remain O(N²). 100 real processes and 300 simulated nodes have been measured. The counts for 1,000 and 10,000 nodes are computed, not measured."
     where: packages/topology/src/hubs/hubs.ts
     tests:
       - tests/hubs/routing.test.ts
@@ -94,6 +95,7 @@ requirements:
       - packages/topology/test/core/overlay.test.ts
       - packages/topology/test/topology.test.ts
       - chaos/test/cohorts.test.ts
+      - tests/hubs/behind-firewalls.test.ts
     docs: [docs/production/topology.md, docs/contributing/network.md]
   - id: 1.1.4
     requirement: idle connections close after a timeout and reopen on demand without losing a message
@@ -201,9 +203,9 @@ requirements:
       - packages/transport-quic/test/driver/retry.test.ts
     docs: [docs/options.md]
   - id: 1.4.2
-    requirement: the sizes of channels and stream buffers can be configured
-    status: done
-    note: "Other sizes are fixed: format limits, the safety bounds of internal queues and allocator block sizes. The options page has them under Fixed limits."
+    requirement: every buffer, queue and window size is a documented option
+    status: partial
+    note: "The sizes of channels and stream buffers are options. Many others are fixed: format limits, the safety bounds of internal queues and allocator block sizes. The options page has them under Fixed limits."
     where: packages/nodosum/src/config/node-schema.ts
     tests:
       - packages/nodosum/test/layer-options.test.ts
@@ -236,6 +238,10 @@ requirements:
       - tests/topics/backpressure.test.ts
       - packages/adapters/test/socket-io.test.ts
       - packages/adapters/test/graphql.test.ts
+      - tests/combinations/combinations.test.ts
+      - tests/combinations/table.test.ts
+      - tests/state/cancellation.test.ts
+      - packages/adapters/test/middleware.test.ts
   - id: 2.1.2
     requirement: "at-least-once: durable until handled, expired or dead-lettered, across crashes of either side"
     status: done
@@ -262,6 +268,8 @@ requirements:
       - tests/jobs/schedules.test.ts
       - chaos/test/guarantees/schedules.test.ts
       - tests/state/jobs.test.ts
+      - tests/postgres/no-peer-network.test.ts
+      - docs/test/no-peer-network.test.ts
   - id: 2.1.3
     requirement: FIFO per (sender incarnation, stream, receiver incarnation), preserved across reconnects
     status: done
@@ -320,6 +328,7 @@ requirements:
       - packages/messaging/test/send/budgets.test.ts
       - tests/calls/hedging.test.ts
       - tests/calls/moving-on.test.ts
+      - tests/calls/refused-input.test.ts
   - id: 2.2.3
     requirement: circuit breaker per peer, visible in metrics and admin
     status: done
@@ -349,6 +358,10 @@ requirements:
       - tests/membership/data-directory.test.ts
       - chaos/test/relays.test.ts
       - packages/adapters/test/rate-limit.test.ts
+      - tests/network/dial-out-only.test.ts
+      - packages/discovery/test/outsiders.test.ts
+      - packages/jobs/test/workers/worker-status.test.ts
+      - apps/cli/test/outsiders.test.ts
   - id: 2.3.1
     requirement: createNode rejects when a listener, store or certificate fails, and leaves nothing half-started
     status: done
@@ -357,6 +370,8 @@ requirements:
       - packages/nodosum/test/create-node.test.ts
       - tests/jobs/stored-messages.test.ts
       - packages/nodosum/test/shutdown.test.ts
+      - tests/postgres/busy-start.test.ts
+      - packages/nodosum/test/reserved-ports.test.ts
   - id: 2.3.2
     requirement: "malformed input: after a bounded number of errors the stream closes with a code; no endless loop"
     status: done
@@ -373,6 +388,7 @@ requirements:
       - packages/transport-quic/test/conformance.test.ts
       - packages/nodosum/test/shutdown.test.ts
       - tests/topics/calls.test.ts
+      - tests/combinations/combinations.test.ts
   - id: 2.3.4
     requirement: errors carry stable code, class (temporary, permanent, overload, ambiguous, security), cause, and whether to retry
     status: done
@@ -381,6 +397,8 @@ requirements:
       - packages/kernel/test/core/nodosum-error.test.ts
       - tests/membership/member-churn.test.ts
       - packages/nodosum/test/startup.test.ts
+      - tests/calls/shared-errors.test.ts
+      - tests/jobs/abort-reasons.test.ts
     checks: ["error codes, both ways"]
     docs: [docs/errors.md]
   - id: 2.3.5
@@ -411,6 +429,7 @@ requirements:
       - tests/jobs/stored-messages.test.ts
       - tests/membership/cluster.test.ts
       - packages/nodosum/test/probes.test.ts
+      - tests/locks/timed-out-holders.test.ts
   - id: 2.4.4
     requirement: "self-healing: rejoin, reconnect, replace stalled connections, restart failed workers, all counted"
     status: done
@@ -514,9 +533,9 @@ requirements:
     where: packages/observability/src/core/connection-metrics.ts
     tests: [tests/monitoring/metrics-text.test.ts]
   - id: 3.1.3
-    requirement: messages by application and peer, sizes by type, latency by application
-    status: done
-    note: "Counting by peer needs the option peerMetrics, and covers 128 peers with 16 applications each. Topic messages have no peer label."
+    requirement: "messages sent, received and dropped by reason, by application and peer; sizes by type; latency by application"
+    status: partial
+    note: "Messages are counted by application. Counting by peer needs the option peerMetrics, covers 128 peers with 16 applications each, and omits topic messages."
     where: packages/messaging/src/stats/peer-traffic.ts
     tests:
       - tests/monitoring/peer-metrics.test.ts
@@ -749,7 +768,7 @@ requirements:
     requirement: optional end-to-end payload encryption that relays cannot read
     status: done
     where: packages/store/src/encryption/encrypted-store.ts
-    note: Relays forward TLS between the two endpoints. Hubs, which are off by default, see what they forward. Payloads stored along the route are encrypted with payloadKeys.
+    note: "It holds for the mesh and for cohorts, because relays forward TLS between the two endpoints. Payloads stored along the route are encrypted with payloadKeys. Hubs, which are off by default, can read what they forward."
     tests:
       - packages/store/test/encrypted-store.test.ts
       - tests/jobs/encrypted-messages.test.ts
@@ -823,8 +842,9 @@ requirements:
     where: benchmarks/src/cluster.ts
     benchmarks: [cluster-2, cluster-3, cluster-10, cluster-50, cluster-100]
   - id: 5.1.4
-    requirement: "benchmark: streams created per second"
-    status: done
+    requirement: "benchmark: time to create streams at scale"
+    status: partial
+    note: "The cases measure the byte streams of one connection. None measures lanes that are opened across many nodes."
     docs: [benchmarks/README.md]
     where: benchmarks/src/transport-subjects.ts
     benchmarks: [transport-h2-streams, transport-quic-streams]
@@ -860,9 +880,9 @@ requirements:
     benchmarks: [h2-oneway, quic-oneway]
   - id: 5.2.4
     requirement: 100 or more nodes without degradation
-    status: done
+    status: partial
     where: benchmarks/src/everyday
-    note: "Among 100 processes on two cores of an AMD EPYC, no request fails from a cold start, with or without hubs, and a call costs about as much CPU time as among 10 at the same rate per process. On a Xeon that is half as fast, the first seconds saturate the cores: calls time out at 150 a second, and can at 75. The cost of a publish grows with its subscribers, and the peak throughput of the shared cores falls. The load scenario few-links, which relays instead of using hubs, misses its latency limit. Not measured on more machines."
+    note: "Among 100 processes on two cores of a 2 GHz Xeon, the first seconds saturate the cores: calls time out at 150 a second, and can at 75. On an AMD EPYC that is twice as fast, no request fails from a cold start, with or without hubs, and a call costs about as much CPU time as among 10 at the same rate per process. The cost of a publish grows with its subscribers, and the peak throughput of the shared cores falls. The load scenario few-links, which relays instead of using hubs, misses its latency limit. Nothing has been measured across several machines."
     tests: [tests/hubs/routing.test.ts, tests/hubs/faults.test.ts, tests/hubs/joining.test.ts]
     benchmarks: [cold-100, hubs-100, sparse-10, cluster-100]
   - id: 5.2.5
@@ -890,10 +910,10 @@ requirements:
     where: benchmarks/src/heap-allocations.ts
     tests: [benchmarks/test/heap-allocations.test.ts]
   - id: 5.3.4
-    requirement: no copy of a payload where one can be avoided cheaply
-    status: done
+    requirement: no copy of a payload where one can be avoided
+    status: partial
     where: packages/streams/src/core/send-stream.ts
-    note: "A one-way message of bytes is copied once into the session's buffer, and not at the receiver if it arrives in one chunk. Besides the copy into the QUIC engine, five stay. A binary request is copied for its retries, because the caller may reuse its buffer. A fragment that spans chunks is joined before its message is, so that the session sees only whole frames. QUIC merges small chunks, which is cheaper than a call of its engine for each. A node's call to itself is copied because the session reuses its buffer. A buffered item of a stream is copied, because a view would keep its whole chunk in memory."
+    note: "A one-way message of bytes is copied once into the session's buffer, and not at the receiver if it arrives in one chunk. Besides the copy into the QUIC engine, five copies remain that another design could avoid. A binary request is copied for its retries, because the caller may reuse its buffer. A fragment that spans chunks is joined before its message is, so that the session sees only whole frames. QUIC merges small chunks, which is cheaper than a call of its engine for each. A node's call to itself is copied because the session reuses its buffer. A buffered item of a stream is copied, because a view would keep its whole chunk in memory. Hubs add more: the sender and the hub each copy the bytes into a record, small records are joined for one write, a record that spans chunks is joined on arrival, and the session with the hub buffers it again."
     tests: [packages/streams/test/core/send-stream.test.ts]
   - id: 5.3.5
     requirement: window and packet sizes tuned by measurement
@@ -943,6 +963,8 @@ requirements:
       - chaos/test/ordinary-day/real-day.test.ts
       - packages/nodosum/test/testing/test-cluster.test.ts
       - apps/storefront/test/production.test.ts
+      - tests/combinations/combinations.test.ts
+      - packages/adapters/test/nestjs-terminus.test.ts
   - id: 6.2.1
     requirement: configuration validated at start, all errors at once, with the path and a suggestion
     status: done
@@ -961,7 +983,10 @@ requirements:
     requirement: hot reload of the options that allow it; the result lists the others
     status: done
     where: packages/nodosum/src/config/reconfigure.ts
-    tests: [packages/nodosum/test/reconfigure.test.ts]
+    tests:
+      - packages/nodosum/test/reconfigure.test.ts
+      - packages/messaging/test/state/reconfigure.test.ts
+      - tests/combinations/combinations.test.ts
   - id: 6.2.4
     requirement: profiles and overlays per environment
     status: done
@@ -985,9 +1010,9 @@ requirements:
     tests: [docs/test/recovery.test.ts]
   - id: 6.3.3
     requirement: retention options for dead letters, audit and logs
-    status: done
+    status: partial
     where: packages/jobs/src/engine/cleaner.ts
-    note: Dead letters and the audit log have age and count limits. Log lines go to the user's logger, which handles their retention.
+    note: "Dead letters and the audit log have age and count limits. Log lines have no such option: they go to the user's logger, which handles their retention."
     tests:
       - packages/security/test/audit/audit-log.test.ts
       - packages/messaging/test/jobs-bridge/dead-letters.test.ts
@@ -1036,9 +1061,9 @@ requirements:
     tests: [docs/test/runbooks.test.ts]
   - id: 6.5.4
     requirement: escalation; chaos tests run the commands of all runbooks
-    status: done
+    status: partial
     where: docs/test/runbooks.test.ts
-    note: The commands of each runbook run while its fault is injected, except those of NodosumConnectionChurn.
+    note: "The commands of each runbook run while its fault is injected, except those of NodosumConnectionChurn, which run without the fault."
     tests: [docs/test/runbooks.test.ts]
 
   # 7 Testing
@@ -1077,7 +1102,10 @@ requirements:
     requirement: tests of the message lifecycle
     status: done
     where: packages/messaging/test
-    tests: [packages/messaging/test/send/outcomes.test.ts]
+    tests:
+      - packages/messaging/test/send/outcomes.test.ts
+      - tests/combinations/combinations.test.ts
+      - tests/calls/first-requests.test.ts
   - id: 7.1.5
     requirement: tests of errors
     status: done
@@ -1087,6 +1115,7 @@ requirements:
       - packages/messaging/test/receive/isolation.test.ts
       - packages/messaging/test/send/outcomes.test.ts
       - tests/diagnosis/mistakes.test.ts
+      - tests/combinations/combinations.test.ts
   - id: 7.1.6
     requirement: simulation explores interleavings with random schedules (the Node.js counterpart of a race detector)
     status: done
@@ -1371,7 +1400,9 @@ requirements:
     status: done
     where: docs/start/installation.md
     note: Tested on Linux x64. A smoke test runs on Windows's Node under Wine and on Arm's under qemu-user. macOS is untested.
-    tests: [tests/network/connections.test.ts]
+    tests:
+      - tests/network/connections.test.ts
+      - tools/check/test/prepare.test.ts
     docs: [docs/start/installation.md]
   - id: 8.3.2
     requirement: upgrade guide
