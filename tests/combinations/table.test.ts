@@ -18,7 +18,7 @@ describe('the expectations', () => {
   it('accept no loss that nobody is told of', () => {
     const silent = cells.filter((cell) => {
       if (typeof cell === 'string' || cell.reports.length > 0) return false
-      // A tick has no caller to tell, but whoever stops it knows.
+      // A tick has no caller to tell, but the operator who stops it knows.
       const isTold = cell.caller !== 'ok' || cell.cause === 'JOB_CANCELLED'
       return cell.hasLostData || !(isTold || cell.runs.includes('done'))
     })

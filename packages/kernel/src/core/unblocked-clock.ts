@@ -6,7 +6,7 @@ const tickMs = 100
 const gapMsMax = 2 * tickMs
 
 /**
- * A clock for the deadlines of a start, which stands still while the event loop is blocked. An application that is
+ * A clock for the deadlines of a start, which stops while the event loop is blocked. An application that is
  * loading can block it for longer than any timeout, and the other side is not at fault for that.
  *
  * Unlike `afterListening`, it hardly stretches a long timeout under slight lag. In return it ticks until it is stopped.

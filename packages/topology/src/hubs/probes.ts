@@ -4,7 +4,7 @@ import type { Trunk } from './trunk.ts'
 
 /** Asks members whether they can be reached through hubs. A probe needs neither a circuit nor a session. */
 export class Probes {
-  /** What to do with the first answer, by the probe's number. Whoever sends a probe also ends it. */
+  /** What to do with the first answer, by the probe's number. The sender of a probe also ends it. */
   readonly #pending = new Map<number, (via: Trunk) => void>()
   #last = 0
 
