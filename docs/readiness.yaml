@@ -869,8 +869,8 @@ requirements:
     benchmarks: [local-latency]
   - id: 5.2.2
     requirement: p99 under 100 ms between nodes
-    status: done
-    note: "It holds between two nodes at 10,000 requests a second, open loop, through a proxy that adds a round trip of 50 ms and loses no packets. It holds for everyday requests among 10, 50 and 100 warm processes with the defaults, including a handler of 30 ms. On two shared cores it does not hold while 50 or more processes are cold, for publishes to 100, or in the first minute of 100 with hubs."
+    status: partial
+    note: "It holds between two nodes at 10,000 requests a second, open loop, through a proxy that adds a round trip of 50 ms and loses no packets. It holds for everyday requests among 10, 50 and 100 warm processes, with the defaults or with hubs, including a handler of 30 ms. On two shared cores it does not hold while 50 or more processes are cold, or for publishes to 100."
     where: benchmarks/src/latency-subjects.ts
     benchmarks: [rtt50-latency]
   - id: 5.2.3
