@@ -40,6 +40,7 @@ export interface Setup {
   readonly store?: 'shared' | 'separate' | 'sqlite' | (() => Promise<PostgresServer>)
   readonly nodes?: readonly string[]
   readonly options?: TestNodeOptions
+  readonly optionsOf?: (node: string) => TestNodeOptions
   /** Default: returns the name in capitals. */
   readonly handle?: (run: Run) => unknown
 }
@@ -87,6 +88,7 @@ export async function reportCluster(setup: Setup = {}): Promise<ReportCluster> {
     ...(store === 'separate' && { sharedStore: false }),
     options: (id) => ({
       ...options,
+      ...setup.optionsOf?.(id),
       ...(storeOf && { store: storeOf(id) }),
       applications: id.startsWith('worker')
         ? [reports.implement({ export: handlerOf(id), mail: handlerOf(id) })]

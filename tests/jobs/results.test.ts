@@ -169,7 +169,7 @@ describe.each(['shared', 'separate'] as const)('with %s stores on virtual time',
 
 it.each([
   ['invalid', 7, /result does not fit reports.export/],
-  ['too large', 'x'.repeat(140_000), /result has 140005 bytes, over the limit of 131072/],
+  ['too large', 'x'.repeat(800_000), /result has 800005 bytes, over the limit of 786432/],
 ])(
   'a result that is %s dead-letters the job without repeating its work',
   async (_, result, reason) => {

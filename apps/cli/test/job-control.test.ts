@@ -31,7 +31,7 @@ beforeAll(async () => {
       signals.set(item, signal)
       if (item === 'broken' && isFirst) throw new TypeError('no', { cause: new Error(controls) })
       if (item === 'slow') await new Promise((resolve) => signal.addEventListener('abort', resolve))
-      return controls
+      return item === 'large' ? 'x'.repeat(786_427) : controls
     },
   })
   cluster = await startCluster(0)
@@ -54,6 +54,13 @@ test('shows the steps, stack and result of a job as text, before and after it is
   expect((await run('jobs', 'retry-all', 'shop')).stdout).toBe('1 job retried\n')
   await node.jobs.result(shop.pack, controls)
   expect((await show()).stdout).toContain(`progress  "${printed}"\nresult    "${printed}"\n`)
+})
+
+test('shows a result of the largest size', async () => {
+  const { id } = await node.enqueue(shop.pack, 'large')
+  await node.jobs.result(shop.pack, id)
+  const { stdout } = await run('jobs', 'show', id, '--json')
+  expect(JSON.parse(stdout).result).toHaveLength(786_427)
 })
 
 test('lists the worker of a running job, and stops the job', async () => {

@@ -251,6 +251,7 @@ export interface JobInspector extends Pick<ClusterJobs, 'list'> {
   status?(address: {
     readonly id: string
     readonly of?: { readonly application: string; readonly method: string }
+    readonly withoutResult?: boolean
   }): Promise<(KeptJob & Omit<JobResult, 'steps'>) | null>
   /** Reads the finished steps of a job in this node's store. */
   steps?(messageId: string): Promise<JobResult['steps']>

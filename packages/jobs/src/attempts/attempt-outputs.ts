@@ -2,8 +2,10 @@ import type { NodeId, Scheduler } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 import type { JobTerms } from '@nodosum/kernel/internal'
 import { PermanentError } from '../job-errors.ts'
+import { encodeResult } from '../records/job-results.ts'
 import { encodeValue, progressBytesMax } from '../records/job-values.ts'
-import { JobReporter, type RecentResults } from '../waiters/job-reporter.ts'
+import { JobReporter } from '../waiters/job-reporter.ts'
+import type { RecentResults } from '../waiters/recent-results.ts'
 import type { JobChannel } from '../workers/job-channel.ts'
 import type { CheckValue, JobMethod } from './ports.ts'
 
@@ -75,7 +77,7 @@ export class AttemptOutputs {
       const data = codec.dataOf(prepared)
       const error = await checkValue(this.#method, 'result', prepared)
       if (error !== null) throw error
-      this.result = encodeValue(codec, data, 'result')
+      this.result = encodeResult(codec, data)
       results.add(id, { application, method, result: this.result })
     } catch (cause) {
       // The work is done. A retry would repeat it, and fail again.

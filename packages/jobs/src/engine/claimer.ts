@@ -9,7 +9,7 @@ import type { Lease } from './lease.ts'
 import type { OutboxState } from './outbox-state.ts'
 import { fixedRoute, type NewJobs, type Workers } from './workers.ts'
 
-/** Limit for the payloads of one application's jobs in flight. A single claim may exceed it. */
+/** Limit for the payloads and results of one application's jobs in flight. A single claim may exceed it. */
 const inFlightBytesMax = 33_554_432
 /** A claim with more payload than this may have been cut short by the byte limit. */
 const largeClaimBytes = 1_048_576
@@ -271,7 +271,8 @@ export class Claimer {
   }
 
   get #capacity(): number {
-    const hasBytes = this.#inFlightBytes < inFlightBytesMax
+    const resultBytes = this.#dependencies.state.resultBytes.get(this.#application) ?? 0
+    const hasBytes = this.#inFlightBytes + resultBytes < inFlightBytesMax
     return hasBytes ? this.#dependencies.options.deliveringMax - this.#inFlight : 0
   }
 

@@ -21,6 +21,8 @@ export class OutboxState {
   readonly activity: JobActivity
   readonly taskFailures: TaskFailures
   inFlight = 0
+  /** By application: the size of the results that workers have reported, and that are not yet stored. */
+  readonly resultBytes: Map<string, number> = new Map()
   #claims = 0
   /** Whether claiming is paused, because the node is handing off its backlog. */
   isPaused = false

@@ -39,7 +39,7 @@ interface RecorderDependencies
 /** Stores the progress and the results that workers report for the attempts which this node has claimed. */
 export class Recorder {
   readonly #dependencies: RecorderDependencies
-  /** By message id. Bounded by `deliveringMax`. */
+  /** By message id. Bounded by `deliveringMax`, and the claimer counts their results. */
   readonly #attempts = new Map<string, KeptAttempt>()
 
   constructor(dependencies: RecorderDependencies) {
@@ -61,7 +61,7 @@ export class Recorder {
   ): void {
     const attempt = this.#attempts.get(id)
     if (attempt === undefined || from !== (attempt.worker ?? from)) return
-    if (typeof result === 'string') attempt.result = result
+    if (typeof result === 'string') this.#holdResult(attempt, result)
     if (typeof progress !== 'string' || progress === attempt.progress.progress) return
     const { progressOrder = 0 } = attempt.progress
     const clock = this.#dependencies.nowMs() * 1_000
@@ -80,6 +80,7 @@ export class Recorder {
   failed(attempt: KeptAttempt): void {
     if (attempt.timer !== null) this.#writeProgress(attempt)
     this.#end(attempt)
+    this.#holdResult(attempt, undefined)
   }
 
   /**
@@ -88,12 +89,30 @@ export class Recorder {
    * @returns null if this node is closing and could not get the result, which the job's next claimant still can
    */
   async completed(attempt: KeptAttempt): Promise<EncodedStatus | null> {
+    try {
+      return await this.#storeOutcome(attempt)
+    } finally {
+      this.#holdResult(attempt, undefined)
+    }
+  }
+
+  /** A worker's slot is free once it has reported, so a slow store would otherwise let results pile up here. */
+  #holdResult(attempt: KeptAttempt, result: string | undefined): void {
+    const [{ resultBytes }, { application }] = [this.#dependencies.state, attempt.message]
+    const change = (result?.length ?? 0) - (attempt.result?.length ?? 0)
+    const bytes = (resultBytes.get(application) ?? 0) + change
+    attempt.result = result
+    if (bytes === 0) resultBytes.delete(application)
+    else resultBytes.set(application, bytes)
+  }
+
+  async #storeOutcome(attempt: KeptAttempt): Promise<EncodedStatus | null> {
     const { store, state, workers, self, nowMs } = this.#dependencies
     const { message, call, worker, startedMs, progress } = attempt
     const features = call.features as JobFeatures
     this.#end(attempt)
     if (features.hasResult) {
-      attempt.result ??= await workers.fetchResult?.(message)
+      this.#holdResult(attempt, attempt.result ?? (await workers.fetchResult?.(message)))
       if (attempt.result === undefined && state.isClosed) return null
     }
     const stored = { ...message, worker, startedMs, payloadBytes: message.payload.length }

@@ -1,4 +1,5 @@
 /** Enqueues and looks up jobs through the database alone. It runs no engine, so nothing happens between calls. */
+
 import {
   type DatabaseClient,
   type MessageStore,
@@ -14,6 +15,7 @@ import type { ParseEnvelope } from '../queries/ports.ts'
 import type { QueryContext } from '../queries/query-context.ts'
 import { answerQuery } from '../queries/query-table.ts'
 import type { TransactionBinder } from '../records/bind-transaction.ts'
+import { resultBytesMaxOf } from '../records/job-results.ts'
 import { checkTransaction } from '../store/features.ts'
 import { JobWaiters } from '../waiters/job-waiters.ts'
 import { formatRoute } from '../workers/worker-route.ts'
@@ -58,6 +60,7 @@ export function clientJobs(dependencies: ClientJobsDependencies): ClientJobs {
       control: undefined,
       audit: silentAudit,
       ...{ nowMs: Date.now(), expiresInMs, parseEnvelope },
+      resultBytesMax: resultBytesMaxOf(codec),
       locate: async () => 'gone',
       handoffInFlight: () => null,
       attemptOf: () => ({}),

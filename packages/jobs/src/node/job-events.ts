@@ -1,10 +1,12 @@
 import type { NodeId, TableSizes } from '@nodosum/kernel'
 import type { JobEvent } from '../ports.ts'
 import { type AccessContext, authorizeJob, denialOf } from '../queries/job-access.ts'
-import { RecentResults, type ResultRequest } from '../waiters/job-reporter.ts'
+import { isLargeResult } from '../records/job-results.ts'
+import type { ResultRequest } from '../waiters/job-reporter.ts'
 import { JobWaiters } from '../waiters/job-waiters.ts'
 import { JobWatchers } from '../waiters/job-watchers.ts'
 import { JobWatches, type WatchRequest } from '../waiters/job-watches.ts'
+import { RecentResults } from '../waiters/recent-results.ts'
 import { storeMembers } from '../workers/job-channel.ts'
 import type { OpenStore } from './node-store.ts'
 import type { JobHost } from './ports.ts'
@@ -43,8 +45,14 @@ export class JobEvents {
     this.#watchers = new JobWatchers({
       scheduler,
       send: (caller, event) => {
-        if (denialOf(event, { access: host.access(), caller }) === null)
-          channel().trySend(caller.from, { kind: 'event', ...event })
+        if (denialOf(event, { access: host.access(), caller }) !== null) return
+        // A large result would fill the lane. Without the outcome, the waiter looks the job up at its own pace.
+        const isLeftOut = caller.from !== host.self && isLargeResult(event.outcome?.result)
+        channel().trySend(caller.from, {
+          kind: 'event',
+          ...event,
+          ...(isLeftOut && { outcome: undefined }),
+        })
       },
     })
   }

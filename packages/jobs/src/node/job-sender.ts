@@ -15,6 +15,7 @@ import type { Located, Route, Slot, Workers } from '../engine/workers.ts'
 import { delivererDeniedCode } from '../job-errors.ts'
 import type { DeadLetterSummary } from '../ports.ts'
 import { isPinnedId, orderingKeyOf } from '../records/job-ids.ts'
+import { lostResult, sizeProblemOf } from '../records/job-results.ts'
 import type { JobStore } from '../store/job-store.ts'
 import { isolationMax, type JobMessage, membersOf, storeMembers } from '../workers/job-channel.ts'
 import { JobLocator, type SoughtJob } from '../workers/job-locator.ts'
@@ -148,7 +149,12 @@ export class JobSender<Call extends JobCall> implements Workers<Call> {
       if (typeof result !== 'string') throw notNeeded
       return result
     }
-    return Promise.any(membersOf(directory, application).map(ask)).catch(() => undefined)
+    return Promise.any(membersOf(directory, application).map(ask)).catch(
+      ({ errors }: AggregateError) => {
+        const problem = errors.map(sizeProblemOf).find((one) => one !== null)
+        return problem && lostResult(problem)
+      },
+    )
   }
 
   open(queue: QueueName, onSlots: () => void): Route {

@@ -22,6 +22,7 @@ import { nodeJobs } from '../queries/node-api.ts'
 import type { JobQuery } from '../queries/query-table.ts'
 import { stuckJobProblems } from '../stats/stuck-jobs.ts'
 import { HandlerWaits } from '../waiters/handler-waits.ts'
+import { withLargeReports } from '../waiters/large-reports.ts'
 import { type JobChannel, withLoopback } from '../workers/job-channel.ts'
 import { LeavingWorkers } from '../workers/leaving-workers.ts'
 import { PoolUsers } from '../workers/pool-users.ts'
@@ -105,7 +106,7 @@ export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
       registers: () => stored.registers(),
       poolWaitMs: (application) => poolUsers.waitMsBehind(application),
     })
-    const outputs = { channel: loopback, results: events.results }
+    const outputs = { channel: withLargeReports(loopback), results: events.results }
     const running = new RunningJobs({
       ...{ ...host, ...outputs, drain },
       store: () => stored.store,

@@ -3,6 +3,7 @@ import { type AccessContext, isRestricted } from '../queries/job-access.ts'
 import type { QueryContext } from '../queries/query-context.ts'
 import { frameOf } from '../queries/query-frames.ts'
 import { answerQuery, isChange, type JobQuery } from '../queries/query-table.ts'
+import { resultBytesMaxOf } from '../records/job-results.ts'
 import type { CountingNode, StoreCount } from '../stats/store-counter.ts'
 import { checkTransaction } from '../store/features.ts'
 import { storeMembers } from '../workers/job-channel.ts'
@@ -69,6 +70,7 @@ export class StoreQueries {
       parseEnvelope: calls.parse,
       nowMs: Math.floor(scheduler.wallMs()),
       expiresInMs: options.expiresInMs,
+      resultBytesMax: resultBytesMaxOf(this.#host.codec),
       attemptOf: (id) => outbox.attemptOf(id),
       // Of the nodes that share a store, only the first recounts it for dashboards.
       report: (application) => outbox.jobReport(application, (this.peers()[0] ?? self) >= self),

@@ -1,7 +1,6 @@
 /** Looks up a job's status in this node's store. */
 
 import type { DeadLetter, StoredJob } from '@nodosum/kernel'
-import type { JobSnapshot } from '@nodosum/kernel/internal'
 import { withoutStack } from '../engine/retry-policy.ts'
 import { isGeneratedId, replacedIdOf, uniqueKeyIn, uniqueKeyOf } from '../records/job-ids.ts'
 import {
@@ -12,15 +11,12 @@ import {
   type Progress,
 } from '../records/job-status.ts'
 import { outcomeIn } from '../store/fallbacks.ts'
-import type { JobStore } from '../store/job-store.ts'
 import type { FoundJob } from '../waiters/job-waiters.ts'
 import { authorizeJob } from './job-access.ts'
 import type { JobAddress } from './job-arguments.ts'
 import type { QueryContext } from './query-context.ts'
-import { ReadQueue } from './read-queue.ts'
+import { readSnapshot } from './result-reads.ts'
 import { locateInDoubt, shownJob } from './shown-job.ts'
-
-const queues = new WeakMap<JobStore, ReadQueue>()
 
 export interface MessageLookup extends Pick<JobAddress, 'id' | 'withLabels'> {
   /** On request only, because the admin API of earlier releases would show stacks without the payloads scope. */
@@ -45,7 +41,7 @@ export async function rowOf(
 
 /** Like `getJob`, but also by the caller's own id, and for a job that has finished. */
 export async function findJob(
-  { id, of, withLabels = false, withReplaced = false }: JobAddress,
+  { id, of, withLabels = false, withReplaced = false, withoutResult = false }: JobAddress,
   context: QueryContext,
 ): Promise<FoundJob | null> {
   const { store, self } = context
@@ -60,6 +56,7 @@ export async function findJob(
     status = await statusOf(uniqueKeyOf(of.application, of.method, id), withLabels, context)
   if (status === null) return null
   authorizeJob(status, context)
+  if (withoutResult) status = { ...status, result: undefined }
   return { ...status, node: self, isShared: store.isShared }
 }
 
@@ -83,22 +80,12 @@ async function describe(
   return { ...job, state: 'running', runAtMs: null, attempts: job.attempts + 1 }
 }
 
-function read(id: string, context: QueryContext): Promise<JobSnapshot> {
-  const { store, nowMs, transaction } = context
-  const start = (): Promise<JobSnapshot> => store.shared.snapshot(id, nowMs, transaction)
-  // A transaction must not wait behind reads that may need its connection.
-  if (transaction !== undefined) return start()
-  const queue = queues.get(store) ?? new ReadQueue()
-  queues.set(store, queue)
-  return queue.run(start)
-}
-
 async function statusOf(
   id: string,
   withLabels: boolean,
   context: QueryContext,
 ): Promise<EncodedStatus | null> {
-  const { job, records } = await read(id, context)
+  const { job, records } = await readSnapshot(id, context)
   const progress = JSON.parse(
     records.find(({ name }) => name === 'progress')?.value ?? '{}',
   ) as Progress

@@ -20,6 +20,8 @@ export interface JobAddress {
   readonly withLabels?: boolean | undefined
   /** For `find`: also a failed job that has given way to its replacement. Only the admin API asks, because programs expect it to be gone. */
   readonly withReplaced?: boolean | undefined
+  /** For `find`: a result that cannot be read must not hide its job from an operator. Earlier releases ignore it. */
+  readonly withoutResult?: boolean | undefined
 }
 
 export const applicationOption: CallOption = {

@@ -1,4 +1,5 @@
 import { isNodosumError, type JobReport, type JobState, type NodeId } from '@nodosum/kernel'
+import { decodeResult } from '../records/job-results.ts'
 import type { JobStatus, KeptState } from '../records/job-status.ts'
 import { decodeValue, unstorable } from '../records/job-values.ts'
 import { openedValue } from '../records/kept-job.ts'
@@ -185,7 +186,7 @@ export class JobInspector {
     return {
       ...status,
       progress: progress && decodeValue(codec, progress),
-      result: result && decodeValue(codec, result),
+      result: result && decodeResult(codec, result),
     }
   }
 

@@ -5,6 +5,7 @@ import { type CallOptions, callSignal, checkCallOptions } from '@nodosum/kernel/
 import { invalid } from '../job-errors.ts'
 import { transactionOptions } from '../job-options.ts'
 import { type TransactionBinder, withBoundTransaction } from '../records/bind-transaction.ts'
+import { decodeResult } from '../records/job-results.ts'
 import type { Job, JobStatus } from '../records/job-status.ts'
 import { decodeValue } from '../records/job-values.ts'
 import type { FoundJob, JobWaiters } from '../waiters/job-waiters.ts'
@@ -51,7 +52,8 @@ export function jobLookups(dependencies: JobLookupsDependencies): JobLookups {
     part: 'result' | 'progress',
     text?: string,
   ): Promise<unknown> {
-    return text === undefined ? undefined : await parse(method, part, decodeValue(codec, text))
+    const decode = part === 'result' ? decodeResult : decodeValue
+    return text === undefined ? undefined : await parse(method, part, decode(codec, text))
   }
 
   /** Resolves with null for progress that no longer fits the schema, which must not hide the job. */

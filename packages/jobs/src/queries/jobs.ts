@@ -4,6 +4,7 @@ import { mergeCounts } from '@nodosum/kernel/internal'
 import { type CallOptions, callChoice, callFlag, checkCallOptions } from '@nodosum/kernel/options'
 import { integer } from '../job-options.ts'
 import { isGeneratedId, ownIdOption } from '../records/job-ids.ts'
+import { resultBytesMaxOf } from '../records/job-results.ts'
 import type { KeptState, ListedJob } from '../records/job-status.ts'
 import { type AskStore, countGroups, countStates } from './group-counts.ts'
 import { type AccessContext, isRestricted } from './job-access.ts'
@@ -15,6 +16,7 @@ import { type AskKept, mergeKept } from './kept-pages.ts'
 import { type ListRequest, receivedJob, type StoredJobPage } from './list-jobs.ts'
 import { frameOf, kindOf } from './query-frames.ts'
 import type { JobQuery } from './query-table.ts'
+import { RemoteLookups } from './result-reads.ts'
 import { type FoundStore, StoreFinder, type StoreFinderDependencies } from './store-finder.ts'
 
 const firstTimeoutMs = 2_000
@@ -73,6 +75,7 @@ export interface ClusterJobsDependencies extends StoreFinderDependencies {
 export class ClusterJobs {
   readonly #dependencies: ClusterJobsDependencies
   readonly #stores: StoreFinder
+  #lookups: RemoteLookups | undefined
 
   constructor(dependencies: ClusterJobsDependencies) {
     this.#dependencies = dependencies
@@ -188,9 +191,9 @@ export class ClusterJobs {
     ) {
       const answer = await (node === directory.self
         ? answerHere(query, transaction)
-        : channel()
-            .request(node as NodeId, frameOf(query), { timeoutMs: firstTimeoutMs })
-            .catch(() => null))
+        : this.#paced(node, query, () =>
+            channel().request(node as NodeId, frameOf(query), { timeoutMs: firstTimeoutMs }),
+          ).catch(() => null))
       if (answer !== null) return [answer]
       const isOwnId = query.of !== undefined && !isGeneratedId(query.id)
       if (transaction !== undefined || (isOwnId && sharedId() !== null)) return []
@@ -216,7 +219,14 @@ export class ClusterJobs {
   }
 
   #ask(store: FoundStore, query: JobQuery): Promise<unknown> {
-    return this.#stores.ask(store, query, this.#dependencies.timeoutMs)
+    const { timeoutMs } = this.#dependencies
+    return this.#paced(store.nodes[0], query, () => this.#stores.ask(store, query, timeoutMs))
+  }
+
+  #paced(node: string, query: JobQuery, ask: () => Promise<unknown>): Promise<unknown> {
+    if (query.verb !== 'find') return ask()
+    this.#lookups ??= new RemoteLookups(resultBytesMaxOf(this.#dependencies.codec))
+    return this.#lookups.run(node, ask)
   }
 }
 

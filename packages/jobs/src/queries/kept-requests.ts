@@ -1,4 +1,5 @@
 /** Lists and purges the kept jobs of this node's store, one page per request. */
+
 import { NodosumError } from '@nodosum/kernel'
 import type { JobRecord } from '@nodosum/kernel/internal'
 import { withoutStack } from '../engine/retry-policy.ts'
@@ -20,6 +21,7 @@ import { type Approval, authorizeJob, denialOf } from './job-access.ts'
 import { isSelected, type Selection } from './job-selection.ts'
 import { replyMax, type SentJob } from './list-jobs.ts'
 import type { QueryContext } from './query-context.ts'
+import { readOutcomes } from './result-reads.ts'
 
 const queueNames = ['state', 'application', 'method'] as const
 const purgePageSize = 250
@@ -179,7 +181,7 @@ async function readPage(
   const allowed = queues.flatMap((queue) => (denied.includes(queue) ? [] : queue.list))
   const read = await lists.entries(allowed, { ...range, limit })
   const entries = read.filter(({ value }) => tags.every((tag) => value.split(' ').includes(tag)))
-  const records = await readByKey(lists, entries.map(messageIdIn), ['outcome', 'labels'])
+  const records = byKey(await readOutcomes(entries.map(messageIdIn), context))
   const kept = entries.flatMap((entry) => {
     const outcome = records.get(`${messageIdIn(entry)} outcome`)
     // A job that has finished twice has entries for both times, but only one outcome.
@@ -211,7 +213,10 @@ async function readByKey(
   ids: readonly string[],
   names: readonly string[],
 ): Promise<Map<string, JobRecord>> {
-  const records = ids.length === 0 ? [] : await lists.read(ids, names)
+  return byKey(ids.length === 0 ? [] : await lists.read(ids, names))
+}
+
+function byKey(records: readonly JobRecord[]): Map<string, JobRecord> {
   return new Map(records.map((one) => [`${one.id} ${one.name}`, one]))
 }
 

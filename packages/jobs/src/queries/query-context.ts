@@ -13,6 +13,8 @@ export interface QueryContext extends AccessContext {
   readonly nowMs: number
   /** The lifetime of a dead letter that is retried. */
   readonly expiresInMs: number
+  /** The largest result that this process's own limit allows. */
+  readonly resultBytesMax: number
   /** Only for a call of this node. */
   readonly transaction?: DatabaseClient | undefined
   /** Describes an attempt that this node has started. */

@@ -2,11 +2,11 @@
 import { isNodosumError, NodosumError } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 
-/** As text, a result and its job's progress must fit in a control message of any node. */
+/** The limit of a step's result and a schedule's payload. As text, such a value fits in a control message of any node. */
 export const valueBytesMax = 131_072
 export const progressBytesMax = 8_192
 
-/** Stands for a step's result that could not be stored. It is truncated CBOR, so no release can read it as a value. */
+/** Stands for a result that could not be stored. It is truncated CBOR, so no release can read it as a value. */
 export const unstorable = 'cgQ=='
 
 /** @param what names the value in errors @throws `PAYLOAD_INVALID`, `MESSAGE_TOO_LARGE` */
@@ -15,9 +15,10 @@ export function encodeValue(
   value: unknown,
   what: string,
   bytesMax: number = valueBytesMax,
+  remedy = 'store the data elsewhere, and pass its key',
 ): string {
   const tooLarge = (size: string, details: Record<string, number>): Error => {
-    const message = `${what} ${size}: store the data elsewhere, and pass its key`
+    const message = `${what} ${size}: ${remedy}`
     return new NodosumError('ERR_NODOSUM_MESSAGE_TOO_LARGE', message, { details })
   }
   let encoded: ReturnType<PayloadCodec['encode']>

@@ -1,54 +1,13 @@
-import {
-  BoundedMap,
-  type NodeId,
-  type Scheduler,
-  type TableSizes,
-  type TimerHandle,
-} from '@nodosum/kernel'
+import type { NodeId, Scheduler, TimerHandle } from '@nodosum/kernel'
 import type { JobChannel } from '../workers/job-channel.ts'
 
 /** Of the reports beyond this rate, only the last is sent, so that a tight loop does not fill the control lane. */
 const burst = { reports: 20, ms: 100 }
-const resultsMax = 4_096
-const resultBytesMax = 16_777_216
 
 /** Asks a worker for the result of a job whose report did not arrive. */
 export interface ResultRequest {
   readonly kind: 'result'
   readonly id: string
-}
-
-interface Result {
-  readonly application: string
-  readonly method: string | null
-  readonly result: string
-}
-
-/** The last results of a worker, for a node that takes over a job's claim when its handler has already returned. */
-export class RecentResults {
-  readonly #results = new BoundedMap<string, Result>(resultsMax)
-  #bytes = 0
-
-  add(id: string, entry: Result): void {
-    this.#delete(id)
-    this.#bytes += entry.result.length
-    while (this.#results.isFull || this.#bytes > resultBytesMax)
-      this.#delete(this.#results.oldestKey() as string)
-    this.#results.set(id, entry)
-  }
-
-  get(id: string): Result | undefined {
-    return this.#results.get(id)
-  }
-
-  countTables(tables: TableSizes): void {
-    tables.add('job_caches', this.#results)
-  }
-
-  #delete(id: string): void {
-    this.#bytes -= this.#results.get(id)?.result.length ?? 0
-    this.#results.delete(id)
-  }
 }
 
 interface JobReporterDependencies {

@@ -16,10 +16,12 @@ export async function findJob(service: AdminService, id: string): Promise<KeptJo
   // The stores of earlier releases answer only this query, and keep no finished jobs.
   const unfinished = await jobsOf(service).get(id)
   if (unfinished !== null) return unfinished
-  const kept = await service.node.jobInspector?.status?.({ id }).catch((error: unknown) => {
-    if (isNodosumError(error, 'ERR_NODOSUM_VERSION_INCOMPATIBLE')) return null
-    throw error
-  })
+  const kept = await service.node.jobInspector
+    ?.status?.({ id, withoutResult: true })
+    .catch((error: unknown) => {
+      if (isNodosumError(error, 'ERR_NODOSUM_VERSION_INCOMPATIBLE')) return null
+      throw error
+    })
   return kept ?? null
 }
 
@@ -27,7 +29,8 @@ export async function requireJobByOwnId(
   service: AdminService,
   { id, ...of }: Readonly<Record<'application' | 'method' | 'id', string>>,
 ): Promise<KeptJob> {
-  const found = await (inspectorOf(service).status?.({ id, of }) ?? unsupported())
+  const found = await (inspectorOf(service).status?.({ id, of, withoutResult: true }) ??
+    unsupported())
   return found ?? unknownJob(service, id)
 }
 

@@ -190,7 +190,7 @@ async function findByOwnId(
   // One at a time, so that the statements do not take all connections of the user's pool.
   for (const one of methods.slice(0, lookupsMax)) {
     for (const id of new Set([pasted, bare])) {
-      const found = await inspector.status?.({ id, of: one })
+      const found = await inspector.status?.({ id, of: one, withoutResult: true })
       if (found) jobs.set(found.messageId, found)
     }
   }

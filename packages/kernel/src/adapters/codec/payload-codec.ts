@@ -49,6 +49,16 @@ export class PayloadCodec {
     this.#limits = limits
   }
 
+  /** @internal */
+  get bytesMax(): number {
+    return this.#limits.bytesMax
+  }
+
+  /** @internal Returns a codec with another size limit, and the same other limits. */
+  withBytesMax(bytesMax: number): PayloadCodec {
+    return new PayloadCodec({ ...this.#limits, bytesMax })
+  }
+
   /**
    * Encodes a payload as CBOR. Raw bytes are passed through.
    *
