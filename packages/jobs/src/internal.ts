@@ -52,6 +52,7 @@ export type {
   JobList,
   JobListOptions,
   JobLookups,
+  JobOverview,
   Jobs,
   QueuedMethod,
   StoredSchedule,

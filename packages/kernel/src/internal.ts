@@ -23,7 +23,7 @@ export type {
 } from './contracts/job-records.ts'
 export type { JobTerms } from './contracts/job-terms.ts'
 export { revokedSuffix } from './contracts/lock-store.ts'
-export type { ListHint } from './contracts/message-store.ts'
+export type { ListHint, NewestRows } from './contracts/message-store.ts'
 export type { ServerRules } from './contracts/server-rules.ts'
 export { asciiJson } from './core/ascii-json.ts'
 export { backoffMs } from './core/backoff.ts'

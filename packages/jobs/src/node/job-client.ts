@@ -9,11 +9,13 @@ import {
   silentAudit,
 } from '@nodosum/kernel'
 import { appendWithOwnId, withOwnId } from '../engine/own-ids.ts'
-import type { JobLookups } from '../queries/job-api.ts'
+import type { JobLookups, JobOverview } from '../queries/job-api.ts'
+import { JobLists } from '../queries/job-lists.ts'
 import { jobLookups } from '../queries/job-lookups.ts'
 import type { ParseEnvelope } from '../queries/ports.ts'
 import type { QueryContext } from '../queries/query-context.ts'
 import { answerQuery } from '../queries/query-table.ts'
+import type { FoundStore } from '../queries/store-finder.ts'
 import type { TransactionBinder } from '../records/bind-transaction.ts'
 import { resultBytesMaxOf } from '../records/job-results.ts'
 import { checkTransaction } from '../store/features.ts'
@@ -32,7 +34,7 @@ interface ClientJobsDependencies
 }
 
 export interface ClientJobs {
-  readonly jobs: JobLookups
+  readonly jobs: JobLookups & JobOverview
   /**
    * Resolves with the message id. It awaits nothing that is ready, so that a job reaches a transaction before the
    * caller's COMMIT.
@@ -107,5 +109,18 @@ export function clientJobs(dependencies: ClientJobsDependencies): ClientJobs {
       return answer === null ? [] : [answer]
     },
   })
-  return { jobs, append }
+  const stores = async (): Promise<FoundStore[]> => [
+    { id: String((await open()).queues.sharedId), nodes: [sender.from], error: null },
+  ]
+  // The store has a timeout of its own.
+  const lists = new JobLists(
+    { codec, timeoutMs: 0 },
+    {
+      all: stores,
+      selecting: stores,
+      ask: async (_, query) => answerQuery(query, await context()),
+    },
+  )
+  const overview = { list: lists.list.bind(lists), count: lists.count.bind(lists) } as JobOverview
+  return { jobs: { ...jobs, ...overview }, append }
 }

@@ -139,6 +139,7 @@ export class JobControl {
       case 'manage':
       case 'refresh':
       case 'select':
+      case 'page':
         return this.#answer(request, caller).catch(this.#keepCode)
       default:
         throw frames.unsupported('unknown job control request')

@@ -47,12 +47,31 @@ export interface JobListOptions<State = JobState | KeptState> extends JobSelecti
   readonly method?: string | undefined
   /** Default: `waiting`, `delayed`, `running` and `retrying`. */
   readonly state?: State | undefined
+  /**
+   * Merges all stores and states by the time at which a job finished, or else was enqueued. The unfinished jobs of one
+   * store stay in the reverse order of their insertion.
+   */
+  readonly newestFirst?: boolean | undefined
   /** Adds each job's `payload`, unless the job finishes during the call. A page ends early after 16 MiB. */
   readonly withPayloads?: boolean | undefined
   /** Default: 100; at most 1,000. */
   readonly limit?: number | undefined
   /** The `next` of the previous page. */
   readonly after?: string | undefined
+}
+
+/** Like `JobListOptions`, but also for several states. */
+export interface JobPageOptions<State = JobState | KeptState>
+  extends Omit<JobListOptions, 'state'> {
+  /** Default: `waiting`, `delayed`, `running` and `retrying`. Without `newestFirst`, one state follows another. */
+  readonly state?: State | readonly State[] | undefined
+}
+
+export interface JobCountOptions {
+  readonly application?: string | undefined
+  readonly group?: string | undefined
+  /** Adds `completed` and `cancelled`: the jobs that have finished within their method's `keepMs`. */
+  readonly withKept?: boolean | undefined
 }
 
 /** A page of `jobs.list`. */
@@ -120,6 +139,12 @@ export interface StoredSchedule<Payload = unknown> {
 
 /** The calls for single jobs and stored schedules. An `id` is the one that `enqueue` resolved with. */
 export interface JobLookups {
+  /** `withPayload` adds the payload, which is not validated. A completed or cancelled job has it only with `keepPayload`. */
+  get<Result, Progress, Payload = unknown>(
+    method: QueuedMethod<Payload, Result, Progress>,
+    id: string,
+    options: InTransaction & { readonly withPayload: boolean | undefined },
+  ): Promise<(JobStatus<Result, Progress> & { readonly payload?: Payload | undefined }) | null>
   /** Resolves with null if the job is unknown, or has finished longer ago than its method's `keepMs`. */
   get<Result, Progress>(
     method: QueuedMethod<unknown, Result, Progress>,
@@ -187,22 +212,25 @@ export interface JobLookups {
   }>
 }
 
+/** The calls for an overview of jobs. */
+export interface JobOverview {
+  /** Without `newestFirst`, it lists store by store: oldest first, but `completed` and `cancelled` jobs newest first. */
+  list<State extends JobState | KeptState = JobState>(
+    page?: JobPageOptions<State>,
+  ): Promise<JobList<JobState | NoInfer<State>>>
+  list(page?: JobListOptions<JobState>): Promise<JobList<JobState>>
+  /** Counts the jobs of each application that has any. */
+  count(
+    filter?: JobCountOptions,
+  ): Promise<readonly (JobCounts & Partial<Readonly<Record<KeptState, number>>>)[]>
+}
+
 /**
  * Looks up and changes the jobs in the stores of all live nodes. A call rejects if a store that may have the job
  * cannot be read, and with `ACL_DENIED` if this node may neither send the job nor use the admin API.
  * Changes must also be allowed by the rules for `nodosum.jobs`.
  */
-export interface Jobs extends JobLookups {
-  /** Lists jobs store by store: oldest first, but `completed` and `cancelled` ones newest first. */
-  list<State extends JobState | KeptState = JobState>(
-    page?: JobListOptions<State>,
-  ): Promise<JobList<JobState | NoInfer<State>>>
-  list(page?: JobListOptions<JobState>): Promise<JobList<JobState>>
-  /** Counts the jobs of each application that has any. */
-  count(filter?: {
-    readonly application?: string | undefined
-    readonly group?: string | undefined
-  }): Promise<readonly JobCounts[]>
+export interface Jobs extends JobLookups, JobOverview {
   /** Counts jobs by group, and returns the 100 largest groups, largest first. `group` is null for the jobs without one. */
   countGroups(filter?: {
     readonly application?: string | undefined

@@ -10,6 +10,7 @@ import { type AccessContext, denialOf, isRestricted } from './job-access.ts'
 import type { JobList, JobListOptions } from './job-api.ts'
 import type { JobAddress } from './job-arguments.ts'
 import { checkMessageId } from './job-arguments.ts'
+import { JobLists, type JobListsDependencies } from './job-lists.ts'
 import { ClusterJobs, type ClusterJobsDependencies } from './jobs.ts'
 import type { ParseEnvelope } from './ports.ts'
 import { frameOf } from './query-frames.ts'
@@ -47,7 +48,10 @@ interface JobData {
   to: unknown
 }
 
-interface JobInspectorDependencies extends ClusterJobsDependencies, StoredSchedulesDependencies {
+interface JobInspectorDependencies
+  extends ClusterJobsDependencies,
+    JobListsDependencies,
+    StoredSchedulesDependencies {
   /** This node's store, which is null until it is open. */
   readonly stored: {
     readonly store: JobStore | null
@@ -160,14 +164,17 @@ export class JobInspector {
     payloadBytesMax?: number,
   ): Promise<JobList<JobState | State> & { missing: Missing }> {
     const missing = this.unreachable()
-    const jobs = new ClusterJobs({
-      ...this.#dependencies,
-      probeTimeoutMs: quickTimeoutMs,
-      scansMax,
-      payloadBytesMax,
-      withOwnIds: true,
-      skip: (node, error) => missing.push({ node, reason: reasonOf(node, error) }),
-    })
+    const jobs = new JobLists(
+      {
+        ...this.#dependencies,
+        probeTimeoutMs: quickTimeoutMs,
+        scansMax,
+        payloadBytesMax,
+        withOwnIds: true,
+        skip: (node, error) => missing.push({ node, reason: reasonOf(node, error) }),
+      },
+      this.#stores,
+    )
     return { ...((await jobs.list(page)) as JobList<JobState | State>), missing }
   }
 

@@ -1,7 +1,7 @@
 /** The calls that address a job by its method and id. A node and a client of the database share them. */
 
 import type { DatabaseClient } from '@nodosum/kernel'
-import { type CallOptions, callSignal, checkCallOptions } from '@nodosum/kernel/options'
+import { type CallOptions, callFlag, callSignal, checkCallOptions } from '@nodosum/kernel/options'
 import { invalid } from '../job-errors.ts'
 import { transactionOptions } from '../job-options.ts'
 import { type TransactionBinder, withBoundTransaction } from '../records/bind-transaction.ts'
@@ -13,6 +13,8 @@ import { loggedName } from './job-access.ts'
 import type { InTransaction, JobLookups, QueuedMethod } from './job-api.ts'
 import type { JobAddress } from './job-arguments.ts'
 import { addressOf, checkMessageId, dueMsOf, isMethod } from './job-arguments.ts'
+import type { FoundPayload } from './job-payload.ts'
+import { decoded } from './list-jobs.ts'
 import type { JobQuery } from './query-table.ts'
 import { ResultWait } from './result-wait.ts'
 import { StoredSchedules, type StoredSchedulesDependencies } from './stored-schedules.ts'
@@ -21,6 +23,8 @@ const resultOptions: CallOptions = new Map([
   ['signal', callSignal],
   ['onProgress', { takes: 'a function', accepts: (value) => typeof value === 'function' }],
 ])
+
+const getOptions: CallOptions = new Map([...transactionOptions, ['withPayload', callFlag]])
 
 type Change =
   | { readonly verb: 'cancel' }
@@ -73,10 +77,26 @@ export function jobLookups(dependencies: JobLookupsDependencies): JobLookups {
     return all.find(({ state }) => state === 'completed') ?? all[0] ?? null
   }
 
+  async function findWithPayload(
+    address: JobAddress,
+    where: InTransaction | undefined,
+    isRepeat = false,
+  ): Promise<(FoundJob & { readonly payload?: unknown }) | null> {
+    const found = await find(address, where)
+    if (found === null) return null
+    const query = { verb: 'payload', id: found.messageId, of: address.of } as const
+    const [answer] = await ask(query, { transaction: where?.transaction, node: found.node })
+    const { payload } = (answer ?? {}) as FoundPayload
+    if (payload !== undefined) return { ...found, payload: decoded(payload, codec) }
+    // An unfinished or dead job always has a payload, so this one has ended between the two reads.
+    if (found.state === 'completed' || found.state === 'cancelled' || isRepeat) return found
+    return await findWithPayload(address, where, true)
+  }
+
   async function get(
     method: QueuedMethod | string,
     id?: string,
-    options?: InTransaction,
+    options?: InTransaction & { readonly withPayload?: boolean | undefined },
   ): Promise<JobStatus | Job | null> {
     if (!isMethod(method)) {
       if (!checkMessageId('get', method)) return null
@@ -89,9 +109,11 @@ export function jobLookups(dependencies: JobLookupsDependencies): JobLookups {
       return (found ?? null) as Job | null
     }
     const call = 'jobs.get(method, id, options)'
-    checkCallOptions(call, options, transactionOptions)
+    checkCallOptions(call, options, getOptions)
     const address = { ...addressOf(call, method, id), withLabels: true }
-    const found = await withBoundTransaction(binder(), options, (bound) => find(address, bound))
+    const found = await withBoundTransaction(binder(), options, (bound) =>
+      (options?.withPayload ? findWithPayload : find)(address, bound),
+    )
     if (found === null) return null
     const { isShared: _, progressOrder: _order, progress, result, ...status } = found
     return {

@@ -34,7 +34,11 @@ export async function readRows(
 }
 
 /** @throws `PAYLOAD_KEY_MISSING` if the answer depends on a name that cannot be decrypted */
-export function isMatch(row: Row, { method, selection }: Scan, context: QueryContext): boolean {
+export function isMatch(
+  row: Row,
+  { method, selection }: Omit<Scan, 'after'>,
+  context: QueryContext,
+): boolean {
   if (method === undefined && selection === undefined) return true
   const job = listedJob(row, context)
   const { id, group, scheduleId, ...times } = selection ?? {}
@@ -53,7 +57,7 @@ export function listedJob(row: Row, { parseEnvelope, self }: QueryContext): List
   })
 }
 
-function hintOf({ id, group, scheduleId, sinceMs, untilMs }: Selection): ListHint {
+export function hintOf({ id, group, scheduleId, sinceMs, untilMs }: Selection): ListHint {
   // An own id and the id of a schedule are both stored under the name `id`.
   const [name, value] = id || scheduleId ? ['id', id ?? scheduleId] : ['group', group]
   return {

@@ -49,6 +49,17 @@ export interface PurgeRequest extends KeptScan {
   readonly dryRun: boolean
 }
 
+export interface KeptCountRequest {
+  readonly application: string | undefined
+  readonly group: string | undefined
+}
+
+export interface KeptCount {
+  readonly application: string
+  readonly state: KeptState
+  readonly count: number
+}
+
 export type SentKeptJob = SentJob<KeptState> & Pick<ListedJob, 'finishedMs'>
 
 /** `last` is the position of the last entry that was read, or null at the end. */
@@ -70,6 +81,15 @@ interface Found extends Pick<KeptPage, 'last'> {
 }
 
 export async function listKept(request: KeptListRequest, context: QueryContext): Promise<KeptPage> {
+  const { positions: _, ...page } = await readKept(request, context)
+  return page
+}
+
+/** Like `listKept`, but also returns the position of each job. */
+export async function readKept(
+  request: Omit<KeptListRequest, 'verb'>,
+  context: QueryContext,
+): Promise<KeptPage & { readonly positions: readonly string[] }> {
   const { lists } = context.store.records
   const found = await readPage(
     lists,
@@ -100,7 +120,25 @@ export async function listKept(request: KeptListRequest, context: QueryContext):
     const text = record && openedValue(record)
     return text ? { ...job, payload: { bytes: bytesOf(text), cbor: text[0] === 'c' } } : job
   }
-  return { jobs: jobs.map(withPayload), last, isRestricted: found.denied.length > 0 }
+  const positions = found.kept.map(({ entry }) => entry.name)
+  return { jobs: jobs.map(withPayload), positions, last, isRestricted: found.denied.length > 0 }
+}
+
+/** Like the counts of other states, these are open to all nodes unless they are those of a group. */
+export async function countKept(
+  { application, group }: KeptCountRequest,
+  context: QueryContext,
+): Promise<KeptCount[]> {
+  const { lists } = context.store.records
+  await enlistFirst(lists)
+  const counts: KeptCount[] = []
+  for (const queue of await queuesOf(lists, tagsOf({ group }), { application })) {
+    const count = await lists.count(queue.list, context.nowMs)
+    if (count === 0) continue
+    if (group !== undefined) authorizeJob(queue, context)
+    counts.push({ application: queue.application, state: queue.state as KeptState, count })
+  }
+  return counts
 }
 
 /** It decrypts nothing, so it also deletes the listed jobs whose key is lost. */
@@ -156,8 +194,31 @@ async function assertNoneSkipped(
   }
 }
 
-function isInQueue(job: Record<(typeof queueNames)[number], unknown>, scan: KeptScan): boolean {
+function isInQueue(
+  job: Record<(typeof queueNames)[number], unknown>,
+  scan: Partial<KeptScan>,
+): boolean {
   return queueNames.every((name) => (scan[name] ?? job[name]) === job[name])
+}
+
+async function enlistFirst(lists: CompleteLists): Promise<void> {
+  if (await enlistOutcomes(lists, (count) => count < enlistedMax)) return
+  const message =
+    'the jobs that an earlier release has kept are still being indexed; try again in a minute'
+  throw new NodosumError('ERR_NODOSUM_LIMIT_PENDING', message)
+}
+
+/** Finds the lists of the first tag that the scan selects. */
+async function queuesOf(
+  lists: CompleteLists,
+  [tag]: readonly string[],
+  scan: Partial<KeptScan>,
+): Promise<Record<'list' | (typeof queueNames)[number], string>[]> {
+  return (await lists.names(`${tag} `)).flatMap((list) => {
+    const [, state = '', application = '', method = ''] = list.split(' ')
+    const queue = { list, state, application, method }
+    return isInQueue(queue, scan) ? queue : []
+  })
 }
 
 async function readPage(
@@ -166,17 +227,9 @@ async function readPage(
   limit: number,
   context: QueryContext,
 ): Promise<Found> {
-  if (scan.before === undefined && !(await enlistOutcomes(lists, (count) => count < enlistedMax))) {
-    const message =
-      'the jobs that an earlier release has kept are still being indexed; try again in a minute'
-    throw new NodosumError('ERR_NODOSUM_LIMIT_PENDING', message)
-  }
+  if (scan.before === undefined) await enlistFirst(lists)
   const { tags, ...range } = await rangeOf(lists, scan)
-  const queues = (await lists.names(`${tags[0]} `)).flatMap((list) => {
-    const [, state, application = '', method = ''] = list.split(' ')
-    const queue = { list, state, application, method }
-    return isInQueue(queue, scan) ? queue : []
-  })
+  const queues = await queuesOf(lists, tags, scan)
   const denied = queues.filter((queue) => denialOf(queue, context) !== null)
   const allowed = queues.flatMap((queue) => (denied.includes(queue) ? [] : queue.list))
   const read = await lists.entries(allowed, { ...range, limit })

@@ -36,34 +36,49 @@ export interface StoredJobPage {
 /** This fits in a control message of any node. A larger job is sent alone. */
 export const replyMax = { jobs: 100, bytes: 196_608 }
 /** Payloads up to this size are read with their rows. Each larger one takes a statement. */
-const inlineBytesMax = 8_192
+export const inlineBytesMax = 8_192
+
+type RowsRequest = Omit<ListRequest, 'verb' | 'after'>
 
 export async function listJobs(
   request: ListRequest,
   context: QueryContext,
 ): Promise<StoredJobPage> {
-  const { method, selection, withPayloads, payloadBytesMax = Number.POSITIVE_INFINITY } = request
+  const { method, selection, withPayloads } = request
   const limit = Math.max(1, Math.min(replyMax.jobs, request.limit))
   const rowsMax = method === undefined && selection === undefined ? limit : scanPageSize
   const rows = await readRows(request, context, rowsMax, withPayloads ? inlineBytesMax : undefined)
-  const jobs: SentJob[] = []
-  let [bytes, isRestricted, last] = [0, false, request.after]
+  const { sent, isRestricted, count } = await replyOf(rows, { ...request, limit }, context)
+  const isLast = sent.size < limit && count === rows.length && count < rowsMax
+  const last = isLast ? null : (rows[count - 1]?.position ?? request.after)
+  return { jobs: [...sent.values()], isRestricted, last }
+}
+
+/** Takes the matching rows that the caller may see, until one reply is full. `count` is the number of rows it has passed. */
+export async function replyOf(
+  rows: readonly Row[],
+  request: RowsRequest,
+  context: QueryContext,
+): Promise<{ sent: Map<Row, SentJob>; isRestricted: boolean; count: number }> {
+  const { limit, withPayloads, payloadBytesMax = Number.POSITIVE_INFINITY } = request
+  const sent = new Map<Row, SentJob>()
+  let [bytes, isRestricted, count] = [0, false, 0]
   for (const row of rows) {
     const job = isMatch(row, request, context) ? sentJob(row, request, context) : null
     if (job !== null && denialOf(job, context) !== null) isRestricted = true
     else if (job !== null) {
       const hasPayload = withPayloads && row.payloadBytes <= payloadBytesMax
       bytes += Buffer.byteLength(JSON.stringify(job)) + (hasPayload ? row.payloadBytes : 0)
-      if (bytes > replyMax.bytes && jobs.length > 0) return { jobs, isRestricted, last }
-      jobs.push(hasPayload ? { ...job, ...(await payloadOf(row, request, context)) } : job)
+      if (bytes > replyMax.bytes && sent.size > 0) break
+      sent.set(row, hasPayload ? { ...job, ...(await payloadOf(row, request, context)) } : job)
     }
-    last = row.position
-    if (jobs.length === limit) return { jobs, isRestricted, last }
+    count += 1
+    if (sent.size === limit) break
   }
-  return { jobs, isRestricted, last: rows.length < rowsMax ? null : last }
+  return { sent, isRestricted, count }
 }
 
-function sentJob(row: Row, request: ListRequest, context: QueryContext): SentJob {
+function sentJob(row: Row, request: RowsRequest, context: QueryContext): SentJob {
   const call = context.parseEnvelope(row.envelope)
   const job = request.withLabels ? listedJob(row, context) : jobOf(row, call, context.self)
   const ownId = request.withOwnIds ? call?.features?.id : undefined
@@ -78,7 +93,7 @@ function sentJob(row: Row, request: ListRequest, context: QueryContext): SentJob
 /** A job that has finished since its row was read has no payload. */
 async function payloadOf(
   row: Row,
-  { payloadBytesMax }: ListRequest,
+  { payloadBytesMax }: RowsRequest,
   { store, nowMs, parseEnvelope }: QueryContext,
 ): Promise<Pick<SentJob, 'payload'>> {
   const filter = { id: row.id, nowMs, withPayload: true }
@@ -109,7 +124,7 @@ export function receivedJob<State>(
 }
 
 /** A corrupt payload is returned as bytes, as that of a dead letter is, so that it does not hide the other jobs. */
-function decoded({ bytes, cbor }: EncodedPayload, codec: PayloadCodec): unknown {
+export function decoded({ bytes, cbor }: EncodedPayload, codec: PayloadCodec): unknown {
   try {
     return codec.decode(Buffer.from(bytes), cbor)
   } catch {

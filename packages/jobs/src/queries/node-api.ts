@@ -1,4 +1,5 @@
 import type { Jobs, QueuedMethod } from './job-api.ts'
+import { JobLists, type JobListsDependencies } from './job-lists.ts'
 import { type JobLookupsDependencies, jobLookups } from './job-lookups.ts'
 import { ClusterJobs, type ClusterJobsDependencies } from './jobs.ts'
 import { QueueControl, type QueueControlDependencies } from './queue-control.ts'
@@ -6,9 +7,16 @@ import { StoreFinder } from './store-finder.ts'
 
 /** Composes `node.jobs`. */
 export function nodeJobs(
-  given: Omit<JobLookupsDependencies & QueueControlDependencies & ClusterJobsDependencies, 'ask'>,
+  given: Omit<
+    JobLookupsDependencies &
+      QueueControlDependencies &
+      ClusterJobsDependencies &
+      JobListsDependencies,
+    'ask'
+  >,
 ): Jobs {
   const stores = new ClusterJobs(given)
+  const lists = new JobLists(given, new StoreFinder(given))
   const dependencies = {
     ...given,
     ask: stores.ask.bind(stores),
@@ -17,9 +25,9 @@ export function nodeJobs(
   const control = new QueueControl(dependencies)
   return {
     ...jobLookups(dependencies),
-    list: stores.list.bind(stores) as Jobs['list'],
-    count: (filter) => stores.count(filter),
-    countGroups: (filter) => stores.countGroups(filter),
+    list: lists.list.bind(lists) as Jobs['list'],
+    count: (filter) => lists.count(filter),
+    countGroups: (filter) => lists.countGroups(filter),
     stop: (method: QueuedMethod | string, id?: string) => control.stop(method, id),
     retryAll: (queue, options) => control.changeAll('retryAll', queue, options),
     cancelAll: (queue, options) => control.changeAll('cancelAll', queue, options),

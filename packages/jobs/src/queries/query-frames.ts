@@ -1,5 +1,5 @@
 /**
- * Translates queries to and from the four kinds of request that carry them. An earlier release ignores a field that
+ * Translates queries to and from the five kinds of request that carry them. An earlier release ignores a field that
  * it does not know, and takes a new verb for an old one, but it rejects a new kind. So a query travels in the oldest
  * kind whose releases understand all of it.
  *
@@ -9,11 +9,12 @@
  * | `manage`  | a job by its method and id, and changes to a queue |
  * | `refresh` | `refreshOptions`                                   |
  * | `select`  | filters, payloads and kept jobs                    |
+ * | `page`    | newest first, one job's payload, and kept counts   |
  */
 import { isVerb, type JobQuery } from './query-table.ts'
 
 export interface QueryFrame {
-  readonly kind: 'query' | 'manage' | 'refresh' | 'select'
+  readonly kind: 'query' | 'manage' | 'refresh' | 'select' | 'page'
   readonly verb: string
 }
 
@@ -45,6 +46,10 @@ export function kindOf(query: JobQuery): QueryFrame['kind'] {
       return 'manage'
     case 'refreshSchedules':
       return 'refresh'
+    case 'listNewest':
+    case 'payload':
+    case 'countKept':
+      return 'page'
     case 'listKept':
     case 'countStates':
     case 'countGroups':

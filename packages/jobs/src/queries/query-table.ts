@@ -7,8 +7,17 @@ import { findJob, getJob, type MessageLookup } from './find-job.ts'
 import { type CountRequest, countPage } from './group-counts.ts'
 import { type Approval, authorizeChange, authorizeJob, writeAudit } from './job-access.ts'
 import type { JobAddress } from './job-arguments.ts'
-import { type KeptListRequest, listKept, type PurgeRequest, purgeKept } from './kept-requests.ts'
+import { findPayload } from './job-payload.ts'
+import {
+  countKept,
+  type KeptCountRequest,
+  type KeptListRequest,
+  listKept,
+  type PurgeRequest,
+  purgeKept,
+} from './kept-requests.ts'
 import { type ListRequest, listJobs } from './list-jobs.ts'
+import { listNewest, type NewestRequest } from './newest-requests.ts'
 import type { QueryContext } from './query-context.ts'
 import { type RefreshSchedulesRequest, refreshSchedules } from './refresh-options.ts'
 import { type CountOf, type ReportRequest, report, sharedCount } from './store-report.ts'
@@ -22,8 +31,11 @@ interface Requests {
   report: ReportRequest
   getMessage: MessageLookup
   find: JobAddress
+  payload: JobAddress
   list: ListRequest
+  listNewest: NewestRequest
   listKept: KeptListRequest
+  countKept: KeptCountRequest
   countStates: CountRequest
   countGroups: CountRequest
   cancelMessage: JobChange
@@ -84,8 +96,11 @@ const queries: { readonly [Name in Verb]: Entry<Requests[Name]> } = {
   report: read(report),
   getMessage: read(getJob),
   find: read(findJob),
+  payload: read(findPayload),
   list: read(listJobs),
+  listNewest: read(listNewest),
   listKept: read(listKept),
+  countKept: read(countKept),
   countStates: read(countPage),
   countGroups: read(countPage),
   cancelMessage: change('job.cancel', changeByMessageId),

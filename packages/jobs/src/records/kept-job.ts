@@ -24,6 +24,10 @@ export function positionOf(finishedMs: number | null, messageId = ''): string {
   return `${String(atMs).padStart(timeDigits, '0')}.${messageId}`
 }
 
+export function finishedMsIn(position: string): number {
+  return Number(position.slice(0, timeDigits))
+}
+
 export function messageIdIn(entry: JobRecord): string {
   return entry.name.slice(timeDigits + 1)
 }

@@ -2,7 +2,14 @@
 import type { JobQueues, MessageStore } from '@nodosum/kernel'
 import type { JobRecords, KeptLists, SharedJobs } from '@nodosum/kernel/internal'
 import { invalid } from '../job-errors.ts'
-import { changeLocally, readInOrder, readSingly, trimByListing } from './fallbacks.ts'
+import {
+  changeLocally,
+  countByListing,
+  newestByListing,
+  readInOrder,
+  readSingly,
+  trimByListing,
+} from './fallbacks.ts'
 import { noQueuesError, noSharedStoreError, noTransactionsError } from './features.ts'
 import type { CompleteRecords, CompleteSharedJobs, JobStore } from './job-store.ts'
 
@@ -55,6 +62,7 @@ export function completeStore(given: MessageStore | JobStore): JobStore {
       rewrite: cannotRefresh,
       trimDeadLetters: (keep, limit) => trimByListing(store, keep, limit),
     }),
+    newest: given.newest ?? newestByListing(() => store),
     queues: completeQueues(queues),
     records: completeRecords(records),
     shared: completeSharedJobs(shared, () => store),
@@ -106,6 +114,7 @@ function completeRecords(records: JobRecords | undefined): CompleteRecords {
     lists: methodsOf<CompleteRecords['lists'], KeptLists>(records?.lists)({
       names: none,
       entries: none,
+      count: (list, nowMs) => countByListing(records?.lists, list, nowMs),
       read: none,
       unlisted: none,
       hasOtherClusters: async () => false,

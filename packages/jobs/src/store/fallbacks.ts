@@ -1,9 +1,10 @@
 /** What `completeStore` builds from a store's simpler methods. */
 import { type DeadLetter, isNodosumError, type StoredJob } from '@nodosum/kernel'
-import type { JobRecord, JobSnapshot } from '@nodosum/kernel/internal'
+import type { JobRecord, JobSnapshot, KeptLists, NewestRows } from '@nodosum/kernel/internal'
 import type { CompleteSharedJobs, JobStore } from './job-store.ts'
 
 const first = { after: 0, limit: 1 }
+const scanRows = 5_000
 
 /** Reads in the order in which a job moves, so that none slips between two reads. */
 export async function readInOrder(
@@ -63,6 +64,61 @@ export async function changeLocally(
 export async function trimByListing(store: JobStore, keep: number, max: number): Promise<number> {
   const limit = Math.min(max, store.figures.dead - keep)
   return await removeDeadLetters(store, await store.deadLetters({}, { after: 0, limit }))
+}
+
+/** A store that lists only oldest first is read whole for each page. */
+export function newestByListing(store: () => JobStore): NewestRows {
+  return {
+    jobs: async ({ nowMs, application, states }, { before, limit }) => {
+      const rows = await highestRows(
+        (page) => store().jobs({ nowMs, application }, page),
+        (job) => job.position < before && (states as readonly string[]).includes(job.state),
+        (one, other) => other.position - one.position,
+        limit,
+      )
+      return { rows, hasMore: rows.length === limit }
+    },
+    deadLetters: ({ application }, { before, limit }) => {
+      const compare = (one: typeof before, other: typeof before): number =>
+        other.diedMs - one.diedMs || other.position - one.position
+      return highestRows(
+        (page) => store().deadLetters({ application }, page),
+        (letter) => compare(letter, before) > 0,
+        compare,
+        limit,
+      )
+    },
+  }
+}
+
+async function highestRows<Row extends { readonly position: number }>(
+  read: (page: typeof first) => Promise<readonly Row[]>,
+  isWanted: (row: Row) => boolean,
+  compare: (one: Row, other: Row) => number,
+  limit: number,
+): Promise<Row[]> {
+  let highest: Row[] = []
+  for (let after: number | undefined = 0; after !== undefined; ) {
+    const rows: readonly Row[] = await read({ after, limit: scanRows })
+    highest = [...highest, ...rows.filter(isWanted)].sort(compare).slice(0, limit)
+    after = rows.at(-1)?.position
+  }
+  return highest
+}
+
+export async function countByListing(
+  lists: KeptLists | undefined,
+  list: string,
+  nowMs: number,
+): Promise<number> {
+  let count = 0
+  for (let before: string | undefined = '~'; before !== undefined; ) {
+    const range = { from: '', before, limit: scanRows }
+    const entries: readonly JobRecord[] = (await lists?.entries([list], range)) ?? []
+    count += entries.filter(({ expiresMs }) => expiresMs > nowMs).length
+    before = entries[scanRows - 1]?.name
+  }
+  return count
 }
 
 export function removeDeadLetters(

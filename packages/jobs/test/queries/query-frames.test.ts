@@ -7,7 +7,7 @@ import { completeStore } from '../../src/store/complete-store.ts'
 
 const selection = { group: 'a' }
 
-// The kinds and verbs are those that f2c4a8b8 sends and expects.
+// The kinds and verbs are those that f2c4a8b8 sends and expects. It rejects the kind `page`.
 it.each([
   [{ verb: 'identify' }, 'query', 'store'],
   [{ verb: 'canSelect', canSelect: true }, 'query', 'store'],
@@ -34,6 +34,9 @@ it.each([
   [{ verb: 'listKept' }, 'select', 'listKept'],
   [{ verb: 'countStates' }, 'select', 'countStates'],
   [{ verb: 'countGroups' }, 'select', 'countGroups'],
+  [{ verb: 'listNewest' }, 'page', 'listNewest'],
+  [{ verb: 'payload' }, 'page', 'payload'],
+  [{ verb: 'countKept' }, 'page', 'countKept'],
 ])('%j travels as %s %s', (query, kind, verb) => {
   const frame = frameOf(query as JobQuery)
   expect(frame).toEqual({ ...query, kind, verb })
@@ -56,4 +59,29 @@ it('omits stacks from the answer to the query of an earlier release', async () =
     )
   expect(JSON.stringify(await answer({ id: '1' }))).not.toContain('secret')
   expect(await answer({ id: '1', withStacks: true })).toMatchObject({ failures })
+})
+
+const row = { id: '1', application: 'mail', failures: [], payload: Buffer.from('secret') }
+const outcome = { name: 'outcome', value: '{"application":"mail"}', expiresMs: 2 }
+
+it.each([
+  ['unfinished', { jobs: async () => [row] }],
+  ['dead', { deadLetters: async () => [row], payloadOf: async () => row.payload }],
+  ['kept', { records: { lists: { read: async () => [outcome] } } }],
+])('judges a request for a payload by the stored job, which is %s', async (_, parts) => {
+  const given = { queues: {}, deadLetters: async () => [], ...parts }
+  const judge = ({ application }: { application: string }) => ({
+    refusal: application === 'public' ? null : 'denied',
+  })
+  const context = {
+    store: completeStore(given as unknown as MessageStore),
+    access: { isDryRun: false, judge },
+    caller: {},
+    nowMs: 1,
+    parseEnvelope: () => null,
+  } as unknown as QueryContext
+  const of = { application: 'public', method: 'send' }
+  await expect(answerQuery({ verb: 'payload', id: '1', of }, context)).rejects.toMatchObject({
+    code: 'ERR_NODOSUM_ACL_DENIED',
+  })
 })

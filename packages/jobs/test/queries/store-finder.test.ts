@@ -1,8 +1,9 @@
 import { NodosumError } from '@nodosum/kernel'
 import { expect, it } from 'vitest'
 import { JobInspector } from '../../src/queries/job-inspector.ts'
-import { ClusterJobs } from '../../src/queries/jobs.ts'
+import { JobLists } from '../../src/queries/job-lists.ts'
 import type { QueryFrame } from '../../src/queries/query-frames.ts'
+import { StoreFinder } from '../../src/queries/store-finder.ts'
 import type { JobChannel } from '../../src/workers/job-channel.ts'
 import type { Directory } from '../../src/workers/ports.ts'
 
@@ -48,7 +49,8 @@ function jobsWith(peers: Record<string, Peer>, { hasMembership = true } = {}) {
     timeoutMs: 1_000,
   }
   return {
-    waiting: async () => (await new ClusterJobs(dependencies).count())[0]?.waiting,
+    waiting: async () =>
+      (await new JobLists(dependencies, new StoreFinder(dependencies)).count())[0]?.waiting,
     inspector: new JobInspector(dependencies as never),
   }
 }

@@ -24,6 +24,8 @@ export interface KeptLists {
     lists: readonly string[],
     range: { readonly from: string; readonly before: string; readonly limit: number },
   ): Promise<readonly JobRecord[]>
+  /** Counts the entries of a list that have not expired. */
+  count?: ((list: string, nowMs: number) => Promise<number>) | undefined
   /** Reads records of these jobs. A value that cannot be decrypted stays sealed. */
   read(ids: readonly string[], names: readonly string[]): Promise<readonly JobRecord[]>
   /** Reads the outcomes that an earlier release has written without entries, by id. */

@@ -95,6 +95,30 @@ export interface ListHint {
   readonly untilMs?: number | undefined
 }
 
+/** Reads a store from its newest rows backwards. */
+export interface NewestRows {
+  /**
+   * Examines the `scanMax` pending jobs with the highest positions that have the application and one of the states, and
+   * returns up to `limit` of them, highest first. The hint never skips the last one, so the caller can go on from there.
+   */
+  jobs(
+    filter: {
+      readonly nowMs: number
+      readonly application: string | undefined
+      readonly states: readonly Exclude<JobState, 'dead'>[]
+      /** The store may include the payloads of up to this size. */
+      readonly payloadBytesMax: number | undefined
+      readonly hint: ListHint
+    },
+    page: { readonly before: number; readonly limit: number; readonly scanMax: number },
+  ): Promise<{ readonly rows: readonly StoredJob[]; readonly hasMore: boolean }>
+  /** Lists dead letters by `diedMs` and then by position, highest first. */
+  deadLetters(
+    filter: { readonly application: string | undefined; readonly hint: ListHint },
+    page: { readonly before: Pick<DeadLetter, 'diedMs' | 'position'>; readonly limit: number },
+  ): Promise<readonly DeadLetter[]>
+}
+
 /** The record that an application has handled an idempotency key. */
 export interface HandledKey {
   readonly application: string
@@ -136,6 +160,8 @@ export interface MessageStore {
   readonly records?: JobRecords | undefined
   /** With `records`, in a store that all nodes share. */
   readonly shared?: SharedJobs | undefined
+  /** Without this, a list of the newest jobs reads all of them. @internal */
+  readonly newest?: NewestRows | undefined
   /** Without `records`: the cause and its remedy, for the errors of the features that need them. */
   readonly recordsObstacle?: string | undefined
   /** Tells the store that a feature has failed for lack of `records`, so that `figures.problem` can report it. */

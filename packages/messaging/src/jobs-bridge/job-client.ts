@@ -2,6 +2,7 @@
 import {
   clientJobs,
   type JobLookups,
+  type JobOverview,
   type TransactionBinder,
   withBoundTransaction,
 } from '@nodosum/jobs/internal'
@@ -31,7 +32,7 @@ const bytesMax = 1_048_576
 
 /** A process that uses jobs through the database, without being a node. It needs no closing. */
 export interface JobClient extends EnqueueCalls {
-  readonly jobs: JobLookups
+  readonly jobs: JobLookups & JobOverview
 }
 
 /** @param openStore gets the client's name. It is called on first use, and again after a failure */

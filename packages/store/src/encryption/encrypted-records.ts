@@ -46,6 +46,7 @@ function encryptedLists(lists: KeptLists, cipher: Cipher): KeptLists {
   return {
     names: (prefix) => lists.names(prefix),
     entries: (...range) => lists.entries(...range),
+    count: lists.count?.bind(lists),
     read: async (...query) => await Promise.all((await lists.read(...query)).map(opened)),
     unlisted: async (...page) => await Promise.all((await lists.unlisted(...page)).map(opened)),
     hasOtherClusters: async () => (await lists.hasOtherClusters?.()) ?? false,

@@ -19,6 +19,7 @@ import {
 import {
   JobOffers,
   type JobRecords,
+  type NewestRows,
   packFailure,
   type SharedJobs,
   unpackFailure,
@@ -104,6 +105,7 @@ class EncryptedStore implements MessageStore {
   readonly rewrite?: NonNullable<MessageStore['rewrite']>
   readonly records: JobRecords | undefined
   readonly shared: SharedJobs | undefined
+  readonly newest: NewestRows | undefined
   readonly #store: MessageStore
   readonly #keys: PayloadKeys | null
   readonly #sender: string
@@ -147,6 +149,14 @@ class EncryptedStore implements MessageStore {
     }
     this.records = store.records && encryptedRecords(store.records, cipher)
     this.shared = store.shared && encryptedSharedJobs(store.shared, cipher)
+    const { newest } = store
+    this.newest = newest && {
+      jobs: async (...query) => {
+        const { rows, hasMore } = await newest.jobs(...query)
+        return { rows: await this.#decryptJobs(rows, false), hasMore }
+      },
+      deadLetters: async (...query) => this.#decryptLetters(await newest.deadLetters(...query)),
+    }
   }
 
   get leaseMs(): number | null {
@@ -165,10 +175,14 @@ class EncryptedStore implements MessageStore {
     ...query: Parameters<NonNullable<MessageStore['jobs']>>
   ): Promise<readonly StoredJob[]> {
     const jobs = (await this.#store.jobs?.(...query)) ?? []
+    return await this.#decryptJobs(jobs, query[0].withPayload === true)
+  }
+
+  async #decryptJobs(jobs: readonly StoredJob[], needsPayload: boolean): Promise<StoredJob[]> {
     // In a list, payloads are optional, and one that cannot be decrypted must not hide the other jobs.
     const payloadOf = (payload: Uint8Array, job: StoredJob): Promise<Uint8Array | undefined> =>
       this.#decryptPayload(payload, job).catch((error: unknown) => {
-        if (query[0].withPayload) throw error
+        if (needsPayload) throw error
         return undefined
       })
     return await Promise.all(
@@ -274,7 +288,10 @@ class EncryptedStore implements MessageStore {
   async deadLetters(
     ...query: Parameters<MessageStore['deadLetters']>
   ): Promise<readonly DeadLetter[]> {
-    const letters = await this.#store.deadLetters(...query)
+    return await this.#decryptLetters(await this.#store.deadLetters(...query))
+  }
+
+  async #decryptLetters(letters: readonly DeadLetter[]): Promise<DeadLetter[]> {
     for (const letter of letters) {
       if (originOf(letter.envelope) !== null) this.#deadLetterCache.setNewest(letter.id, letter)
     }

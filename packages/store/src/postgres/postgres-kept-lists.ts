@@ -53,6 +53,14 @@ export class PostgresKeptLists implements KeptLists {
     return rows.map(recordOf).map((one) => ({ ...one, id: one.id.slice(this.scope.length) }))
   }
 
+  async count(list: string, nowMs: number): Promise<number> {
+    const [row] = await this.#connection.run(
+      `SELECT count(*) AS count FROM ${this.#table} WHERE id = $1::text AND expires_ms + 0 > $2::bigint`,
+      [this.scope + list, nowMs],
+    )
+    return Number(row?.count)
+  }
+
   async read(ids: readonly string[], names: readonly string[]): Promise<JobRecord[]> {
     // Statistics take a job for one of the long lists, and would lead the planner to a scan of the table.
     const rows = await this.#connection.run(

@@ -42,6 +42,9 @@ export function deleteAcked(schema: string, positions: string, ids: string): str
 
 const requeuedColumns = 'id, application, envelope, payload, accepted_ms, failures'
 
+export const deadLetterColumns = `position, id, application, envelope,
+      octet_length(payload) AS payload_bytes, accepted_ms, expires_ms, attempts, failures, died_ms, reason`
+
 export type StoreSql = Readonly<
   Record<
     | 'count'
@@ -93,11 +96,7 @@ export function storeSql(schema: string, cluster: string | null): StoreSql {
       SELECT position FROM ${schema}.messages WHERE parked AND position = ANY (ARRAY(SELECT next FROM followed))
       FOR NO KEY UPDATE SKIP LOCKED)) RETURNING position AS next, route, priority)
     SELECT * FROM followed LEFT JOIN woken USING (next)`
-  const list = (
-    id: string,
-    position: string,
-  ): string => `SELECT position, id, application, envelope,
-      octet_length(payload) AS payload_bytes, accepted_ms, expires_ms, attempts, failures, died_ms, reason
+  const list = (id: string, position: string): string => `SELECT ${deadLetterColumns}
     FROM ${schema}.dead_letters WHERE ${own} AND ${id} AND ${filter} AND ${postgresHint('died_ms')}
       AND ${position} > $5 ORDER BY ${position} LIMIT $6`
   const purge = (id: string): string => `WITH gone AS (
@@ -214,6 +213,17 @@ export const parkedMs = { min: 60_000, max: 540_000 }
 /** `$2` is the current time. */
 export const isParked: string = `parked AND ordering_key IS NOT NULL AND due_ms > 0 AND due_ms <= $2::bigint + ${parkedMs.max + heldMaxMs}`
 
+const held = `due_ms > 0 AND due_ms <= $2::bigint + ${heldMaxMs}`
+const timed = 'due_ms > 0 AND NOT running'
+
+/** For each state, conditions that match an index and together cover its rows that are not ready. They do not overlap. */
+export const unreadyRows: Readonly<Record<Exclude<JobState, 'dead'>, readonly string[]>> = {
+  waiting: [`${held} AND NOT (${isParked})`, isParked],
+  delayed: [`${timed} AND attempts = 0`],
+  retrying: [`${timed} AND attempts > 0`],
+  running: [held],
+}
+
 /** A node renews its row in the table `nodes` several times within this time. */
 const abandonedMs = 60_000
 
@@ -291,7 +301,6 @@ export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
   const jobs = `SELECT ${shown} FROM ${messages} WHERE ${own}`
   const listed = `SELECT ${shown}, CASE WHEN octet_length(payload) <= $12::int THEN payload END AS payload
     FROM ${messages} WHERE ${own} AND ${postgresHint('accepted_ms')}`
-  const held = `due_ms > 0 AND due_ms <= $2::bigint + ${heldMaxMs}`
   const hasOwnId = "strpos(id, '~') > 0"
   const ownId = "split_part(job.id, '~', 1) || '~'"
   const want = (
@@ -302,7 +311,6 @@ export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
     WHERE ${briefLockWait} AND CASE WHEN ${hasOwnId}
       THEN (SELECT true FROM ${messages} WHERE position = job.position FOR UPDATE SKIP LOCKED) IS NULL END
     ON CONFLICT (id, name) DO UPDATE SET written = excluded.written, expires_ms = excluded.expires_ms RETURNING id`
-  const timed = 'due_ms > 0 AND NOT running'
   // Each condition matches an index, so that listing a few jobs does not scan the backlog.
   const listAmong = (...conditions: readonly string[]): string => {
     const page = 'ORDER BY position LIMIT $6'
@@ -385,10 +393,10 @@ export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
         WHERE true OR txid_current_if_assigned() IS NULL`,
     list: `SELECT * FROM (${listed}) AS jobs WHERE application = coalesce($3, application)
       AND state = coalesce($4, state) AND position > $5 ORDER BY position LIMIT $6`,
-    waitingJobs: listAmong(ready, `${held} AND NOT (${isParked})`, isParked),
-    delayedJobs: listAmong(`${timed} AND attempts = 0`),
-    retryingJobs: listAmong(`${timed} AND attempts > 0`),
-    runningJobs: listAmong(`${ready} AND route = 'lost'`, held),
+    waitingJobs: listAmong(ready, ...unreadyRows.waiting),
+    delayedJobs: listAmong(...unreadyRows.delayed),
+    retryingJobs: listAmong(...unreadyRows.retrying),
+    runningJobs: listAmong(`${ready} AND route = 'lost'`, ...unreadyRows.running),
     find: `${jobs} AND id = $3`,
     read: `SELECT ${shown}, payload FROM ${messages} WHERE ${own} AND id = $3`,
     cancel: `DELETE FROM ${messages} WHERE ${own} AND id = $2 AND NOT running

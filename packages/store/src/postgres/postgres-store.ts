@@ -11,6 +11,7 @@ import {
   type StoredMessage,
   type StoreStats,
 } from '@nodosum/kernel'
+import type { NewestRows } from '@nodosum/kernel/internal'
 import { asciiJson } from '@nodosum/kernel/internal'
 import { postgresHintValues } from '../list-hint.ts'
 import { deadLetterOf, filterValues, messageOf } from '../message-rows.ts'
@@ -21,6 +22,7 @@ import { PostgresAcks } from './postgres-acks.ts'
 import { isBadData, type PostgresConnection, patientWaitFactor } from './postgres-connection.ts'
 import { jobSql } from './postgres-job-sql.ts'
 import { PostgresKeptLists } from './postgres-kept-lists.ts'
+import { postgresNewest } from './postgres-newest.ts'
 import { PostgresQueues, type Retry } from './postgres-queues.ts'
 import { PostgresRecords } from './postgres-records.ts'
 import { PostgresSharedJobs } from './postgres-shared-jobs.ts'
@@ -67,6 +69,7 @@ interface Insert {
 export class PostgresStore implements MessageStore {
   readonly leaseMs: number
   readonly queues: PostgresQueues | undefined
+  readonly newest: NewestRows | undefined
   readonly records: PostgresRecords | undefined
   readonly shared: PostgresSharedJobs | undefined
   readonly recordsObstacle: string | undefined
@@ -132,6 +135,7 @@ export class PostgresStore implements MessageStore {
       },
     })
     this.queues = queues
+    this.newest = postgresNewest(connection, { schema, cluster, features })
     if (watch !== null && !features.hasTurns) watch.onTurns = () => queues.takeTurns()
     this.#inserts = new WriteBatcher((inserts) => this.#insert(queues, inserts), isBadData)
     this.#retries = new LockAwareBatcher((retries) => queues.retry(retries), connection.timeoutMs)

@@ -6,6 +6,7 @@ import { sqliteHint } from '../list-hint.ts'
 import { runAtOf } from '../message-rows.ts'
 import type { SqlRow } from '../postgres/sql-client.ts'
 import { type QueueStatement, queuedRow, queuedRowIf } from './queue-table.ts'
+import type { NewestStatement } from './sqlite-newest.ts'
 import type { RecordStatement } from './sqlite-records.ts'
 import type { Operation, SqlValue } from './sqlite-worker.ts'
 
@@ -30,7 +31,11 @@ const filter =
 export const usedBytes =
   'SELECT (p.page_count - f.freelist_count) * s.page_size FROM pragma_page_count p, pragma_freelist_count f, pragma_page_size s'
 
-export type StatementName = keyof typeof statements | QueueStatement | RecordStatement
+export type StatementName =
+  | keyof typeof statements
+  | QueueStatement
+  | NewestStatement
+  | RecordStatement
 
 /** All statements, by name. Node 22 does not bind numbered parameters, so each `?` takes its own value. */
 export const statements = {

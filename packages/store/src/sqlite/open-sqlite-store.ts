@@ -16,6 +16,7 @@ import { listStatements, queueMigration, queueStatements } from './queue-table.t
 import { changeAllRows } from './row-batches.ts'
 import { salvage } from './salvage.ts'
 import { isCorrupt, isFull, storeError } from './sqlite-errors.ts'
+import { newestStatements } from './sqlite-newest.ts'
 import { recordStatements } from './sqlite-records.ts'
 import { type OpenedFile, type OpenedTable, SqliteStore } from './sqlite-store.ts'
 import { queryValue, SqliteError, SqliteThread } from './sqlite-thread.ts'
@@ -71,6 +72,7 @@ async function openThread(path: string, nowMs: number): Promise<OpenedFile> {
       ...statements,
       ...queueStatements,
       ...listStatements,
+      ...newestStatements,
       ...queueMigration,
       ...recordStatements,
     },

@@ -5,14 +5,14 @@ import { jobStateSql } from '../job-state.ts'
 import { sqliteHint } from '../list-hint.ts'
 
 /** The due time of a claimed row. */
-const claimed = Number.MAX_SAFE_INTEGER
+export const claimed: number = Number.MAX_SAFE_INTEGER
 /** A row with a later due time is claimed, or a handoff has skipped it because its key was missing. */
 const maxDateMs = 8_640_000_000_000_000
 
-const ready = 'due_ms = 0 AND died_ms IS NULL'
+export const ready = 'due_ms = 0 AND died_ms IS NULL'
 /** `placeOf` in SQL. */
-const place = 'max(position, coalesce(turn, 0))'
-const timed = `due_ms BETWEEN 1 AND ${claimed - 1} AND died_ms IS NULL`
+export const place = 'max(position, coalesce(turn, 0))'
+export const timed: string = `due_ms BETWEEN 1 AND ${claimed - 1} AND died_ms IS NULL`
 /** The state of a timed row until it is due: 0 for delayed, 1 for retrying, 2 for running. */
 const phase = 'CASE WHEN running THEN 2 ELSE attempts > 0 END'
 const runAt = 'coalesce(run_at_ms, due_ms)'
@@ -27,7 +27,7 @@ export const queuedRow: string = `INSERT INTO messages (${newColumns}) VALUES ($
 /** Takes a WHERE clause, but is slower. */
 export const queuedRowIf: string = `INSERT INTO messages (${newColumns}) SELECT ${newValues}`
 
-const jobColumns = `position, id, application, envelope, length(payload) AS payload_bytes, accepted_ms,
+export const jobColumns: string = `position, id, application, envelope, length(payload) AS payload_bytes, accepted_ms,
   expires_ms, attempts, failures, coalesce(run_at_ms, accepted_ms) AS run_at_ms, ${jobStateSql('?')} AS state`
 
 const head = `SELECT position FROM messages INDEXED BY turns WHERE ${ready}`
@@ -50,7 +50,15 @@ const inState = `${jobStateSql(now)} = (SELECT wanted FROM given)`
 /** These two have few rows, so each is read to find its state. */
 const claimedRows = `due WHERE died_ms IS NULL AND due_ms = ${claimed} AND ${inState}`
 const lostRows = `turns WHERE ${ready} AND route = 'lost' AND ${inState}`
-const timedRows = `timed WHERE ${timed} AND ${phase}`
+const timedIn = `timed WHERE ${timed} AND ${phase}`
+
+/** For each state, the index and the condition that yield its rows that are neither ready nor claimed. */
+export const timedRows: Readonly<Record<Exclude<JobState, 'dead'>, string>> = {
+  waiting: `${timedIn} IN (0, 1) AND ${runAt} <= ${now}`,
+  delayed: `${timedIn} = 0 AND ${runAt} > ${now}`,
+  retrying: `${timedIn} = 1 AND ${runAt} > ${now}`,
+  running: `${timedIn} = 2`,
+}
 
 export const queueMigration: Readonly<Record<string, string>> = {
   route: "ALTER TABLE messages ADD COLUMN route TEXT NOT NULL DEFAULT 'unrouted'",
@@ -130,9 +138,9 @@ export const listStatements: Readonly<Record<`${Exclude<JobState, 'dead'>}Jobs`,
     claimedRows,
     lostRows,
     `turns WHERE ${ready} AND route <> 'lost'`,
-    `${timedRows} IN (0, 1) AND ${runAt} <= ${now}`,
+    timedRows.waiting,
   ),
-  delayedJobs: listAmong(claimedRows, `${timedRows} = 0 AND ${runAt} > ${now}`),
-  retryingJobs: listAmong(claimedRows, `${timedRows} = 1 AND ${runAt} > ${now}`),
-  runningJobs: listAmong(claimedRows, lostRows, `${timedRows} = 2`),
+  delayedJobs: listAmong(claimedRows, timedRows.delayed),
+  retryingJobs: listAmong(claimedRows, timedRows.retrying),
+  runningJobs: listAmong(claimedRows, lostRows, timedRows.running),
 }

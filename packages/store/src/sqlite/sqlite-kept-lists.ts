@@ -11,10 +11,14 @@ export const listedMark = 'char(10)'
 const isUnlisted = `name = 'outcome' AND instr(id, ' ') = 0 AND substr(value, -1) <> ${listedMark}`
 const given = '(SELECT value FROM json_each(?))'
 
+/** Rows per statement of a count, so that writes wait only a few milliseconds. */
+const countedRows = 4_000
+
 export type ListStatement =
   | 'createUnlisted'
   | 'keptLists'
   | 'keptEntries'
+  | 'countKept'
   | 'keptRecords'
   | 'unlisted'
   | 'addEntries'
@@ -28,6 +32,8 @@ export const listStatements: Readonly<Record<ListStatement, string>> = {
       SELECT (SELECT min(id) FROM job_records WHERE id > list AND id < ?) FROM lists WHERE list IS NOT NULL)
     SELECT list FROM lists WHERE list IS NOT NULL`,
   keptEntries: `SELECT * FROM job_records WHERE id IN ${given} AND name >= ? AND name < ? ORDER BY name DESC LIMIT ?`,
+  countKept: `SELECT count(*) AS scanned, total(expires_ms > ?) AS count, max(name) AS last FROM (
+    SELECT name, expires_ms FROM job_records WHERE id = ? AND name > ? ORDER BY name LIMIT ${countedRows})`,
   keptRecords: `SELECT * FROM job_records WHERE id IN ${given} AND name IN ${given}`,
   unlisted: `SELECT * FROM job_records INDEXED BY unlisted WHERE ${isUnlisted} AND id > ? ORDER BY id LIMIT ?`,
   addEntries:
@@ -51,6 +57,14 @@ export function sqliteKeptLists(
       const ids = JSON.stringify(lists.map((list) => listScope + list))
       const rows = await run('keptEntries', ids, from, before, limit)
       return rows.map(recordOf).map((one) => ({ ...one, id: one.id.slice(listScope.length) }))
+    },
+    count: async (list, nowMs) => {
+      for (let [total, after] = [0, '']; ; ) {
+        const [part] = await run('countKept', nowMs, listScope + list, after)
+        total += Number(part?.count ?? 0)
+        if (part?.scanned !== countedRows) return total
+        after = String(part.last)
+      }
     },
     read: async (ids, names) =>
       (await run('keptRecords', JSON.stringify(ids), JSON.stringify(names))).map(recordOf),

@@ -14,7 +14,7 @@ import {
   type StoreStats,
   type TableSizes,
 } from '@nodosum/kernel'
-import type { JobRecords } from '@nodosum/kernel/internal'
+import type { JobRecords, NewestRows } from '@nodosum/kernel/internal'
 import { type FailedSettlement, minimalHistory, shortenHistory } from '../failure-history.ts'
 import { sqliteHintValues } from '../list-hint.ts'
 import { deadLetterOf, filterValues, lowestPriority, messageOf, runAtOf } from '../message-rows.ts'
@@ -22,6 +22,7 @@ import type { StoreOptions } from '../options.ts'
 import { appendOperation, checksum, hasValidChecksum, type StatementName } from './message-table.ts'
 import { changeAllRows, runWithinSpace } from './row-batches.ts'
 import { storeError } from './sqlite-errors.ts'
+import { sqliteNewest } from './sqlite-newest.ts'
 import { SqliteQueues } from './sqlite-queues.ts'
 import { SqliteRecords } from './sqlite-records.ts'
 import type { SqliteThread } from './sqlite-thread.ts'
@@ -70,6 +71,9 @@ const keysPrunedPerKey = 4
 export class SqliteStore implements MessageStore {
   /** The corruption error if the file was damaged and replaced on open; otherwise null. */
   readonly problem: NodosumError | null
+  readonly newest: NewestRows = sqliteNewest(
+    (statement, values) => this.#run(statement, values) as Promise<Rows>,
+  )
   readonly leaseMs = null
   readonly records?: JobRecords | undefined
   readonly #queues: SqliteQueues | undefined

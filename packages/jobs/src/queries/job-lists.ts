@@ -1,0 +1,266 @@
+import type { JobCounts, JobState, NodeId } from '@nodosum/kernel'
+import type { PayloadCodec } from '@nodosum/kernel/codec'
+import { mergeCounts, noJobs } from '@nodosum/kernel/internal'
+import { type CallOptions, callChoice, callFlag, checkCallOptions } from '@nodosum/kernel/options'
+import { integer } from '../job-options.ts'
+import { ownIdOption } from '../records/job-ids.ts'
+import type { KeptState, ListedJob } from '../records/job-status.ts'
+import { type AskStore, countGroups, countStates } from './group-counts.ts'
+import { type AccessContext, isRestricted } from './job-access.ts'
+import type { JobCountOptions, JobList, JobListOptions, JobPageOptions, Jobs } from './job-api.ts'
+import { applicationOption, queueOptions } from './job-arguments.ts'
+import { selectionOf, selectionOptions } from './job-selection.ts'
+import { type AskKept, mergeKept } from './kept-pages.ts'
+import type { KeptCount } from './kept-requests.ts'
+import { type ListRequest, receivedJob, type StoredJobPage } from './list-jobs.ts'
+import { type AskNewest, mergeNewest, parseCursor } from './newest-pages.ts'
+import { sourceStates } from './newest-requests.ts'
+import { kindOf } from './query-frames.ts'
+import type { JobQuery } from './query-table.ts'
+import type { FoundStore, StoreFinder } from './store-finder.ts'
+
+const pagePayloadBytesMax = 16_777_216
+
+const cursor = /^(\d+):(.+)$/
+/** A state, and the cursor within it. */
+const stateCursor = /^(waiting|delayed|running|retrying|dead|completed|cancelled):(.*)$/
+const countOptions: CallOptions = new Map([
+  ['application', applicationOption],
+  ['group', ownIdOption],
+  ['withKept', callFlag],
+])
+const states = ['waiting', 'delayed', 'running', 'retrying', 'dead']
+const stateOptions: CallOptions = new Map([...queueOptions, ['state', callChoice(...states)]])
+const oneState = callChoice(...states, 'completed', 'cancelled')
+const listOptions: CallOptions = new Map([
+  ...queueOptions,
+  [
+    'state',
+    {
+      takes: `${oneState.takes}, or an array of them`,
+      accepts: (value) => [value].flat().every((one) => oneState.accepts(one)),
+    },
+  ],
+  ['newestFirst', callFlag],
+  ...selectionOptions,
+  ['withPayloads', callFlag],
+  ['limit', integer(1, 1_000)],
+])
+const pendingOptions = withCursor((text) => cursor.test(text))
+const keptOptions = withCursor((text) => /^\d+\.[!-~]+$/.test(text))
+const newestOptions = withCursor((text) => parseCursor(text) !== null)
+const severalOptions = withCursor((text) => stateCursor.test(text))
+
+function withCursor(isCursor: (text: string) => boolean): CallOptions {
+  const accepts = (value: unknown): boolean => typeof value === 'string' && isCursor(value)
+  return new Map([...listOptions, ['after', { takes: 'the `next` of a page', accepts }]])
+}
+
+export interface JobListsDependencies {
+  readonly codec: PayloadCodec
+  readonly timeoutMs: number
+  ownAccess?(): AccessContext
+  readonly probeTimeoutMs?: number
+  readonly withOwnIds?: boolean
+  /** If set, a list leaves out the payloads that are larger, or that it cannot read. */
+  readonly payloadBytesMax?: number | undefined
+  /** If set, a filtered list ends its page after this many queries, however few jobs it has found. */
+  readonly scansMax?: number
+  /** If set, a list skips the stores that cannot be read, and reports a node of each here. */
+  readonly skip?: (node: NodeId, error: unknown) => void
+}
+
+/** The stores of a cluster, or the only one of a job client. */
+export type ListedStores = Pick<StoreFinder, 'all' | 'selecting' | 'ask'>
+
+/** Lists and counts the jobs of several stores. */
+export class JobLists {
+  readonly #dependencies: JobListsDependencies
+  readonly #stores: ListedStores
+
+  constructor(dependencies: JobListsDependencies, stores: ListedStores) {
+    this.#dependencies = dependencies
+    this.#stores = stores
+  }
+
+  async count(filter: JobCountOptions = {}): Promise<readonly JobCounts[]> {
+    checkCallOptions('jobs.count(filter)', filter, countOptions)
+    const counts = await this.#countStored(filter)
+    if (!filter.withKept) return counts
+    const { application, group } = filter
+    const query = { verb: 'countKept', application, group: group?.toWellFormed() } as const
+    const stores = await this.#stores.all()
+    const answers = await Promise.all(stores.map((store) => this.#ask(store, query)))
+    const kept = answers.flatMap((answer) => (answer ?? []) as KeptCount[])
+    return mergeCounts([...counts, ...kept.map((one) => noJobs(one.application))]).map((stored) => {
+      const sums = { ...stored, completed: 0, cancelled: 0 }
+      for (const one of kept) if (one.application === sums.application) sums[one.state] += one.count
+      return sums
+    })
+  }
+
+  async #countStored(filter: JobCountOptions): Promise<readonly JobCounts[]> {
+    if (filter.group !== undefined) {
+      const scan = { application: filter.application, selection: selectionOf(filter) }
+      return await countStates(await this.#counters(), scan)
+    }
+    const stores = await this.#stores.all()
+    const all = await Promise.all(
+      stores.map(async (store) => (await this.#ask(store, { verb: 'count' })) ?? []),
+    )
+    const counts = mergeCounts((all as JobCounts[][]).flat())
+    return counts.filter(({ application }) => application === (filter.application ?? application))
+  }
+
+  async countGroups(
+    filter: Parameters<Jobs['countGroups']>[0] = {},
+  ): ReturnType<Jobs['countGroups']> {
+    checkCallOptions('jobs.countGroups(filter)', filter, stateOptions)
+    return await countGroups(await this.#counters(), filter)
+  }
+
+  async list(page: JobPageOptions = {}): Promise<JobList> {
+    if (page?.newestFirst === true) return await this.#listNewest(page)
+    if (Array.isArray(page?.state)) return await this.#listSeveral(page)
+    if (page?.state === 'completed' || page?.state === 'cancelled')
+      return await this.#listKept(page, page.state)
+    checkCallOptions('jobs.list(page)', page, pendingOptions)
+    const { method, limit = 100 } = page
+    const { ownAccess, probeTimeoutMs, payloadBytesMax } = this.#dependencies
+    const request = listRequest(page as JobListOptions<JobState>, payloadBytesMax)
+    const isFiltered = method !== undefined || request.selection !== undefined
+    let { scansMax: scansLeft = Number.POSITIVE_INFINITY } = this.#dependencies
+    let bytesLeft = pagePayloadBytesMax
+    const [, position, first = ''] = cursor.exec(page.after ?? '') ?? []
+    const jobs: ListedJob[] = []
+    const own = ownAccess?.()
+    let restriction: { isRestricted?: true } = {}
+    const stores =
+      await this.#stores[
+        kindOf({ ...request, after: 0, limit }) === 'select' ? 'selecting' : 'all'
+      ](probeTimeoutMs)
+    for (const store of stores.filter(({ id }) => id >= first)) {
+      for (let after: number | null = store.id === first ? Number(position) : 0; after !== null; ) {
+        if (jobs.length === limit || scansLeft === 0 || bytesLeft <= 0)
+          return { jobs, next: `${after}:${store.id}`, ...restriction }
+        const part = await this.#listPart(store, { ...request, after, limit: limit - jobs.length })
+        if (part === null) break
+        if (part.isRestricted ?? (own && isRestricted(own))) restriction = { isRestricted: true }
+        const found = part.jobs.filter((job) => job.method === (method ?? job.method))
+        jobs.push(...found.map((job) => receivedJob(job, this.#dependencies)))
+        bytesLeft -= found.reduce((sum, { payload }) => sum + (payload?.bytes.length ?? 0), 0)
+        if (isFiltered && part.last !== null) scansLeft -= 1
+        after = part.last
+      }
+    }
+    return { jobs, next: null, ...restriction }
+  }
+
+  async #listNewest(page: JobPageOptions): Promise<JobList> {
+    checkCallOptions('jobs.list(page)', page, newestOptions)
+    const {
+      probeTimeoutMs,
+      payloadBytesMax,
+      scansMax = Number.POSITIVE_INFINITY,
+    } = this.#dependencies
+    const { state = sourceStates.pending, withPayloads, limit = 100, after } = page
+    const { application, method, selection } = listRequest(
+      { ...page, state: undefined },
+      payloadBytesMax,
+    )
+    const filter = { states: [state].flat(), application, method, selection }
+    const stores = await this.#stores.all(probeTimeoutMs)
+    const { jobs, next, isRestricted } = await mergeNewest(
+      new Map(stores.map((store) => [store.id, this.#reader(store)])),
+      { verb: 'listNewest', ...filter, limit, withPayloads, payloadBytesMax },
+      { after, scansMax, bytesMax: pagePayloadBytesMax },
+    )
+    return {
+      jobs: jobs.map((job) => receivedJob(job, this.#dependencies)),
+      next,
+      ...(isRestricted && { isRestricted }),
+    }
+  }
+
+  /** Lists one state after another, each in its own order. */
+  async #listSeveral(page: JobPageOptions): Promise<JobList> {
+    checkCallOptions('jobs.list(page)', page, severalOptions)
+    const { limit = 100, withPayloads } = page
+    const all = [...new Set([page.state].flat())]
+    const [, first, within] = stateCursor.exec(page.after ?? '') ?? []
+    const jobs: ListedJob[] = []
+    let restriction: { isRestricted?: true } = {}
+    for (const state of all.slice(Math.max(0, all.indexOf(first as JobState)))) {
+      const bytes = withPayloads ? jobs.reduce((sum, job) => sum + job.payloadBytes, 0) : 0
+      if (jobs.length === limit || bytes >= pagePayloadBytesMax)
+        return { jobs, next: `${state}:`, ...restriction }
+      const after = (state === first && within) || undefined
+      const part = await this.list({ ...page, state, after, limit: limit - jobs.length })
+      jobs.push(...part.jobs)
+      if (part.isRestricted) restriction = { isRestricted: true }
+      if (part.next !== null) return { jobs, next: `${state}:${part.next}`, ...restriction }
+    }
+    return { jobs, next: null, ...restriction }
+  }
+
+  async #listKept(page: JobPageOptions, state: KeptState): Promise<JobList> {
+    checkCallOptions('jobs.list(page)', page, keptOptions)
+    const { application, method, withPayloads, limit = 100, after: before } = page
+    const {
+      probeTimeoutMs,
+      payloadBytesMax = Number.MAX_SAFE_INTEGER,
+      scansMax = Number.POSITIVE_INFINITY,
+    } = this.#dependencies
+    const stores = (await this.#stores.selecting(probeTimeoutMs)).map((store) =>
+      this.#reader(store),
+    )
+    const scan = { application, method, state, before, selection: selectionOf(page) }
+    const { jobs, last, isRestricted } = await mergeKept(
+      stores,
+      { verb: 'listKept', ...scan, limit, payloadBytesMax: withPayloads ? payloadBytesMax : -1 },
+      { scansMax, bytesMax: pagePayloadBytesMax },
+    )
+    return {
+      jobs: jobs.map((job) => receivedJob(job, this.#dependencies)),
+      next: last,
+      ...(isRestricted && { isRestricted }),
+    }
+  }
+
+  /** A store that has been skipped is not asked again. */
+  #reader(store: FoundStore): AskKept & AskNewest {
+    let part: unknown = {}
+    return async (request: JobQuery) => (part &&= await this.#listPart(store, request))
+  }
+
+  async #listPart(store: FoundStore, request: JobQuery): Promise<StoredJobPage | null> {
+    const { skip } = this.#dependencies
+    try {
+      return (await this.#ask(store, request)) as StoredJobPage | null
+    } catch (error) {
+      if (skip === undefined) throw error
+      skip(store.nodes[0], error)
+      return null
+    }
+  }
+
+  async #counters(): Promise<AskStore[]> {
+    const stores = await this.#stores.selecting()
+    return stores.map((store) => (request) => this.#ask(store, request))
+  }
+
+  #ask(store: FoundStore, query: JobQuery): Promise<unknown> {
+    return this.#stores.ask(store, query, this.#dependencies.timeoutMs)
+  }
+}
+
+function listRequest(
+  page: JobListOptions<JobState>,
+  payloadBytesMax: number | undefined,
+): Omit<ListRequest, 'after' | 'limit'> {
+  const { application, method, state, withPayloads } = page
+  const given = selectionOf(page)
+  const selection = Object.values(given).some((value) => value !== undefined) ? given : undefined
+  const extras = { withOwnIds: true, withLabels: true, withPayloads, payloadBytesMax }
+  return { verb: 'list', application, method, state, selection, ...extras }
+}
