@@ -67,6 +67,8 @@ export interface JobClusterOptions {
   readonly nodes: readonly string[]
   /** Default: memory, on virtual time. */
   readonly stores?: Stores | undefined
+  /** Whether the store in memory is one for all nodes. */
+  readonly sharedStore?: boolean
   readonly seed?: number
   readonly limits?: Implementation['limits']
   readonly options?: TestNodeOptions
@@ -93,6 +95,7 @@ interface JobCluster {
 export async function jobCluster({
   nodes,
   stores,
+  sharedStore,
   seed = 1,
   limits,
   options,
@@ -127,6 +130,7 @@ export async function jobCluster({
   const cluster: TestCluster = await createTestCluster({
     nodes,
     seed,
+    ...(sharedStore && { sharedStore }),
     time: stores === undefined ? 'virtual' : 'real',
     options: (id) => {
       const [store, run] = [storeOf?.(id), handlerOf(id)]

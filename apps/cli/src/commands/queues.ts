@@ -23,7 +23,10 @@ export function queueCommands(group: Command): void {
       description,
       example: `jobs ${verb} shop --method placed`,
     }).option('--method <name>', 'only jobs of this contract method')
-  command('pause', 'Start no further jobs on any node. Running jobs continue.').action(pause)
+  command(
+    'pause',
+    'Start no further jobs on any node. Running jobs continue, and waiting jobs still expire.',
+  ).action(pause)
   command('resume', 'End a pause.').action(resume)
 }
 
@@ -47,7 +50,12 @@ async function pause(application: string, flags: QueueFlags): Promise<void> {
     ...nodes.unconfirmed.map((node) => `${node} has not confirmed the pause: it is not responding`),
   ]
   const note = gaps.length === 0 && !isPartial() ? '' : ', but some nodes may still start them'
-  show(flags, nodes, () => `Jobs of ${nameOf(application, method)} are paused${note}`)
+  show(flags, nodes, () =>
+    joinLines([
+      `Jobs of ${nameOf(application, method)} are paused${note}`,
+      'Waiting jobs are still dead-lettered when they expire, by default 7 days after they were due',
+    ]),
+  )
   await suggestMethod(flags, application)
   if (gaps.length === 0) return
   printNotice(joinLines(gaps))

@@ -9,6 +9,7 @@ import { formatAge } from '@nodosum/kernel/internal'
 import { hasBacklogLimit } from '../backlog-limit.ts'
 import type { OutboxOptions } from '../options.ts'
 import { backlogTitle, failingHandlerTitle, failingJobsTitle } from '../problem-titles.ts'
+import { expiryProblem } from './expiry-notice.ts'
 import type { QueueProgress } from './job-stats.ts'
 import type { StoredSnapshot } from './snapshot.ts'
 
@@ -102,10 +103,12 @@ export function jobsHealth(
   context: QueueContext,
   others: readonly HealthProblem[],
 ): HealthCheck {
-  const problems = queues.flatMap((queue): HealthProblem | [] => {
-    const problem = queueProblem(queue, context)
-    return problem ? { ...problem, subject: { kind: 'queue', name: queue.application } } : []
-  })
+  const problems = queues.flatMap((queue) =>
+    [queueProblem(queue, context), expiryProblem(queue, context.wallMs)].flatMap(
+      (problem): HealthProblem | [] =>
+        problem ? { ...problem, subject: { kind: 'queue', name: queue.application } } : [],
+    ),
+  )
   const paused = queues.filter(({ isPaused }) => isPaused).map(({ application }) => application)
   const note = paused.length === 0 ? '' : `. Jobs of ${listNames(paused)} are paused`
   return healthCheck(

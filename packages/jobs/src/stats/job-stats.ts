@@ -46,6 +46,8 @@ export interface QueueProgress extends JobCounts {
   readonly failingMs: number
   /** Whether the application, or one of its methods, is paused. */
   readonly isPaused?: boolean | undefined
+  /** Null stands for the whole application. */
+  readonly pausedMethods?: readonly (string | null)[] | undefined
   readonly isRateLimited?: boolean | undefined
   readonly isShrinking?: boolean | undefined
   /** How long jobs have waited while no member has run the application. */

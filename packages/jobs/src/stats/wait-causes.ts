@@ -57,6 +57,7 @@ export class WaitCauses {
     return {
       ...queue,
       isPaused: pauses?.affects(queue.application),
+      pausedMethods: pauses?.methodsOf(queue.application),
       isRateLimited: wait?.isRateLimited,
       noWorkerMs: this.#noWorkerMs(queue),
     }

@@ -29,6 +29,8 @@ export interface JobCounts extends Readonly<Record<JobState, number>> {
   readonly application: string
   /** When the job that has waited longest became due, in Unix milliseconds. Null if none is waiting. */
   readonly oldestDueMs: number | null
+  /** @internal When the first waiting job meets the default expiry, if that is within two days. Only a store sets it. */
+  readonly nearExpiryMs?: number | undefined
 }
 
 /** Queue operations. A job is ready to be claimed when its due time is 0. */

@@ -1,6 +1,7 @@
 /** The job queues of `memoryStore`. */
 
 import type { DeadLetter, JobQueues, Placement, StoredJob, StoredMessage } from '@nodosum/kernel'
+import { hasDefaultExpiry, withExpiry } from '../default-expiry.ts'
 import { jobStateOf } from '../job-state.ts'
 
 export interface Row extends StoredMessage {
@@ -119,13 +120,15 @@ export function memoryQueues(
       return [...Map.groupBy(rows.values(), (row) => row.application)].map(([application, all]) => {
         const counts = { waiting: 0, delayed: 0, running: 0, retrying: 0, dead: 0 }
         let oldestDueMs: number | null = null
+        let expiryMs = Number.POSITIVE_INFINITY
         for (const row of all) {
           const { state, runAtMs } = jobOf(row, nowMs)
           counts[state] += 1
-          if (state === 'waiting' && !isDormant?.(row.queue.route))
-            oldestDueMs = Math.min(oldestDueMs ?? runAtMs, runAtMs)
+          if (state !== 'waiting' || isDormant?.(row.queue.route)) continue
+          oldestDueMs = Math.min(oldestDueMs ?? runAtMs, runAtMs)
+          if (hasDefaultExpiry(row)) expiryMs = Math.min(expiryMs, row.expiresMs)
         }
-        return { application, ...counts, oldestDueMs }
+        return withExpiry({ application, ...counts, oldestDueMs }, expiryMs, nowMs)
       })
     },
     cancel: async (id) => rows.delete(find(id)?.position ?? 0),

@@ -351,6 +351,7 @@ export class PostgresQueues implements JobQueues {
     const rows = await this.#run('count', [nowMs])
     const counts = countsOf(
       rows.filter(({ state }) => state !== 'bytes'),
+      nowMs,
       isDormant,
     )
     const { count: totalBytes, oldest: heapBytes } =

@@ -1,6 +1,7 @@
 /** The statements of the PostgreSQL store. */
 
 import type { JobState } from '@nodosum/kernel'
+import { firstDefaultExpirySql } from '../default-expiry.ts'
 import { jobStateSql } from '../job-state.ts'
 import { postgresHint } from '../list-hint.ts'
 import { placeSql } from './online-indexes.ts'
@@ -385,11 +386,11 @@ export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
       ${hasRecords ? stopped : ''}`,
     // The last condition is not parallel safe, which keeps this background scan to one of the server's cores.
     count: `SELECT application, ${state} AS state, count(*) AS count, min(coalesce(run_at_ms, accepted_ms)) AS oldest,
-        route FROM ${messages} WHERE ${own} GROUP BY 1, 2, route
-      UNION ALL SELECT application, 'dead', count(*), 0, '' FROM ${schema}.dead_letters WHERE ${own} GROUP BY 1
+        route, ${firstDefaultExpirySql} AS expiry FROM ${messages} WHERE ${own} GROUP BY 1, 2, route
+      UNION ALL SELECT application, 'dead', count(*), 0, '', NULL FROM ${schema}.dead_letters WHERE ${own} GROUP BY 1
       UNION ALL SELECT '', 'bytes',
         pg_total_relation_size('${messages}') + pg_total_relation_size('${schema}.dead_letters'),
-        pg_relation_size('${messages}'), ''
+        pg_relation_size('${messages}'), '', NULL
         WHERE true OR txid_current_if_assigned() IS NULL`,
     list: `SELECT * FROM (${listed}) AS jobs WHERE application = coalesce($3, application)
       AND state = coalesce($4, state) AND position > $5 ORDER BY position LIMIT $6`,

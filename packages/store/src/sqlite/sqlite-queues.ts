@@ -55,7 +55,7 @@ export class SqliteQueues implements JobQueues {
     for await (const range of this.#ranges(0)) {
       rows.push(...(await this.#rows('countJobs', [nowMs, ...range])))
     }
-    return countsOf(rows, isDormant)
+    return countsOf(rows, nowMs, isDormant)
   }
 
   async list(
