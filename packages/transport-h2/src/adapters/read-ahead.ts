@@ -16,6 +16,17 @@ interface TcpHandle {
   readStart?(): unknown
 }
 
+let hasWarned = false
+
+function warnOfMissingFields(): void {
+  if (hasWarned) return
+  hasWarned = true
+  process.emitWarning(
+    'on this version of Node.js, a TCP socket lacks the private fields that keep HTTP/2 reading during a write, so a connection with heavy traffic in both directions may stall until it is replaced; upgrade Nodosum, or set transport to "quic"',
+    'NodosumWarning',
+  )
+}
+
 /**
  * Keeps a TCP socket reading during an unfinished write. Node has no public method for that, and a stream of our
  * own between the socket and HTTP/2 adds about 15 % of CPU time to requests of 16 KiB, and more to larger ones.
@@ -34,12 +45,17 @@ export class ReadAhead {
   /** See `Link.keepReading`. */
   keepReading(): boolean {
     const handle = this.#socket._handle
-    if (!handle?.writeQueueSize) return false
+    if (typeof handle?.writeQueueSize !== 'number' || typeof handle.readStart !== 'function') {
+      // A socket has no handle before it has connected or after it has closed.
+      if (!this.#socket.destroyed && !this.#socket.connecting) warnOfMissingFields()
+      return false
+    }
+    if (handle.writeQueueSize === 0) return false
     const { bytesWritten, bytesRead } = this.#socket
     if (bytesWritten !== this.#start.bytesWritten) this.#start = { bytesWritten, bytesRead }
     // No window update can leave during the write, so only a peer that ignores flow control sends this much.
     if (bytesRead - this.#start.bytesRead > this.#bytesMax) this.#socket.destroy()
-    else handle.readStart?.()
+    else handle.readStart()
     return true
   }
 }

@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import { ReadAhead, readAheadBytesMax } from '../../src/adapters/read-ahead.ts'
 
 const windowBytes = 65_536
@@ -34,5 +34,28 @@ it('detects an unfinished write, and disconnects a peer that exceeds the limit d
     await expect.poll(() => socket.bytesRead).toBe(total)
     readAhead.keepReading()
     expect(socket.destroyed).toBe(isDestroyed)
+  }
+})
+
+it('warns once if a socket lacks the private fields, and not for a socket that is closed', async () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockReturnValue()
+  onTestFinished(() => warn.mockRestore())
+  const { socket } = await connected()
+  const readAhead = new ReadAhead(socket, windowBytes)
+  readAhead.keepReading()
+  socket.destroy()
+  readAhead.keepReading()
+  expect(warn).not.toHaveBeenCalled()
+
+  const readStart = (): void => {}
+  for (const fields of [{}, { _handle: { readStart } }, { _handle: { writeQueueSize: 1 } }]) {
+    // Each copy of the module warns once.
+    vi.resetModules()
+    warn.mockClear()
+    const fresh = await import('../../src/adapters/read-ahead.ts')
+    const changed = { ...fields, destroyed: false, connecting: false } as unknown as Socket
+    for (let link = 0; link < 2; link++)
+      expect(new fresh.ReadAhead(changed, windowBytes).keepReading()).toBe(false)
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('HTTP/2'), 'NodosumWarning']])
   }
 })
