@@ -224,6 +224,11 @@ export const applicationOptions: OptionTable<ApplicationOptions> = defineOptions
   schema: z.strictObject(applicationFields),
 })
 
+/** Whether `application.configure` takes this option of a node's messaging. */
+export function isApplicationOption(name: string): boolean {
+  return Object.hasOwn(applicationFields, name)
+}
+
 /** Extracts the per-application defaults from a node's options. */
 export function applicationDefaults(options: ApplicationOptions): ApplicationOptions {
   const given = options as unknown as Record<string, unknown>

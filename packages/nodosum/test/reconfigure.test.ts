@@ -125,6 +125,19 @@ describe('node.reconfigure', () => {
     expect(await node.reconfigure({ layers: { messaging: { sendTimeoutMs: 9 } } })).toHaveLength(1)
   })
 
+  it('points to application.configure for the limits that each application has', async () => {
+    await using nodes = await createTestCluster({ time: 'virtual', nodes: ['a'] })
+    const node = nodes.node('a')
+    const own = { handlerConcurrencyMax: 10, requestQueueMax: 10 }
+    const messaging = { ...own, applicationsMax: 100 }
+    const error = await errorOf(node.reconfigure({ layers: { messaging } }))
+    expect(error.details.restart).toHaveLength(3)
+    for (const name of Object.keys(own))
+      expect(error.message).toContain(`node.application(id).configure({ ${name} })`)
+    expect(error.message).toMatch(/applicationsMax: needs a restart; restart the node, or leave/)
+    node.application('shop').configure(own)
+  })
+
   it('rejects invalid options, and points to key rotation for gossip keys', async () => {
     await using nodes = await createTestCluster({ time: 'virtual', nodes: ['a'] })
     const node = nodes.node('a')

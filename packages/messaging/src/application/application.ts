@@ -93,6 +93,7 @@ export class Application extends Lane {
    */
   configure(options: Partial<ApplicationOptions>): this {
     this.handlers.policy.configure(options)
+    this.handlers.limitsChanged()
     return this
   }
 

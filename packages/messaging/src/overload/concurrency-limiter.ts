@@ -167,6 +167,11 @@ export class ConcurrencyLimiter implements Slots {
     if (this.#backlog.size > 0) this.#startWaiting()
   }
 
+  /** @internal */
+  limitsChanged(): void {
+    if (this.#backlog.size > 0) this.#deps.turn.whenNext(this.#startWaiting)
+  }
+
   lend(): void {
     this.#lent += 1
     // Start nested requests later, because the handler that lends its slot is still on the call stack.

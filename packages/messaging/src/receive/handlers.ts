@@ -239,6 +239,17 @@ export class Handlers {
 
   messageFinished(): void {
     this.#messages -= 1
+    this.#fillMessageSlots()
+  }
+
+  /** @internal Starts the work that a higher limit allows. No handler runs inside the caller's `configure`. */
+  limitsChanged(): void {
+    this.slotWatcher?.schedule()
+    this.requests.limitsChanged()
+    if (this.#paused.size > 0) this.#deps.turn.whenNext(() => this.#fillMessageSlots())
+  }
+
+  #fillMessageSlots(): void {
     this.slotWatcher?.schedule()
     // Resume one lane at a time, because a resumed lane may take the free handler slot.
     for (const resume of this.#paused) {

@@ -1,6 +1,7 @@
 import { withBacklogLimit } from '@nodosum/jobs/internal'
 import { isPlainObject, NodosumError } from '@nodosum/kernel'
 import type { MessagingOptions } from '@nodosum/messaging'
+import { isApplicationOption } from '@nodosum/messaging/internal'
 import type { NodeConfig, NodeOptions } from './node-options.ts'
 import { nodeOptions } from './node-schema.ts'
 
@@ -70,12 +71,17 @@ function isHot(path: string): boolean {
   return hotPaths.some((hot) => path === hot || path.startsWith(`${hot}.`))
 }
 
+function remedyFor(path: string): string {
+  if (path.startsWith('gossipKeys'))
+    return 'replace the keys of a running cluster with node.gossipKeys.install, use and remove'
+  const name = /^layers\.messaging\.(\w+)$/.exec(path)?.[1] ?? ''
+  return isApplicationOption(name)
+    ? `needs a restart; to change it now for one application or contract, call node.application(id).configure({ ${name} })`
+    : 'needs a restart; restart the node, or leave it unchanged'
+}
+
 function restartRequired(paths: readonly string[]): NodosumError {
-  const lines = paths.map((path) =>
-    path.startsWith('gossipKeys')
-      ? `${path}: replace the keys of a running cluster with node.gossipKeys.install, use and remove`
-      : `${path}: needs a restart; restart the node, or leave it unchanged`,
-  )
+  const lines = paths.map((path) => `${path}: ${remedyFor(path)}`)
   return new NodosumError(
     'ERR_NODOSUM_CONFIG_INVALID',
     `node.reconfigure changed nothing:\n${lines.map((line) => `  - ${line}`).join('\n')}`,
