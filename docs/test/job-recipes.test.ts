@@ -145,6 +145,32 @@ describe('the fairness recipe', () => {
   })
 })
 
+describe('the recipe for a job page', () => {
+  it('serves the newest jobs page by page, their counts, and one job with its payload', async () => {
+    const port = await freePortRange(1)
+    const page = edited(readPage('recipes/job-page.md'), { 'limit: 25': 'limit: 1' })
+    const { printed } = start(page, ['job-page.mts'], { PORT: String(port) })
+    const get = async (path: string) => (await fetch(`http://127.0.0.1:${port}${path}`)).json()
+    await expect
+      .poll(() => get('/job-counts').catch(printed), startUp)
+      .toMatchObject({ delayed: 1, running: 0, completed: 1 })
+    type Page = { jobs: { id: string; state: string }[]; next: string | null }
+    const first = (await get('/jobs')) as Page
+    const second = (await get(`/jobs?after=${first.next}`)) as Page
+    expect([...first.jobs, ...second.jobs].map(({ state }) => state).sort()).toEqual([
+      'completed',
+      'delayed',
+    ])
+    expect(second.next).toBeNull()
+    const { jobs } = (await get('/jobs?state=completed')) as Page
+    expect(await get(`/jobs/${jobs[0]?.id}`)).toMatchObject({
+      payload: '2030-01',
+      result: '2030-01.csv',
+    })
+    expect(await get('/jobs/unknown')).toBeNull()
+  })
+})
+
 describe('the recipe for CPU-heavy jobs', () => {
   it('ends the thread of a job that times out, and computes the next result', async () => {
     const page = edited(readPage('recipes/worker.md'), {

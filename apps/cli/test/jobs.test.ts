@@ -64,6 +64,16 @@ test('lists jobs by state, up to the limit', async () => {
   expect(stderr).toContain('raise --limit')
 })
 
+test('lists the newest jobs first', async () => {
+  const listed = async (...flags: string[]) => {
+    const { stdout } = await run('list', '--state', 'delayed', '--json', ...flags)
+    return (JSON.parse(stdout).jobs as { messageId: string }[]).map((job) => job.messageId)
+  }
+  const oldestFirst = await listed()
+  expect(oldestFirst.length).toBeGreaterThan(1)
+  expect(await listed('--newest-first')).toEqual(oldestFirst.toReversed())
+})
+
 test('prints errors and ids without control characters', async () => {
   const [json, ...others] = await Promise.all([
     run('show', ids.broken, '--json'),

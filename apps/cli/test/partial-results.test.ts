@@ -100,6 +100,15 @@ describe('with a node that cannot be read', () => {
     },
   )
 
+  test('jobs list notices a node that ignores --newest-first', async () => {
+    const old = { '/api/v1/jobs?newestFirst=true&limit=20': { jobs: [], next: null } }
+    expect(await runAgainst(old, 'jobs list --newest-first')).toEqual({
+      code: 1,
+      stdout: '',
+      stderr: expect.stringContaining('earlier release'),
+    })
+  })
+
   test.each([
     ['alive', false],
     ['failed', true],

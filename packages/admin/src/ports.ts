@@ -228,6 +228,8 @@ interface BulkOptions<State> {
 
 /** Job queries that skip the nodes that do not respond. */
 export interface JobInspector extends Pick<ClusterJobs, 'list'> {
+  /** Whether `list`, here and in `ClusterJobs`, takes `newestFirst`. */
+  readonly listsNewestFirst?: boolean | undefined
   reports(recentOf: string | undefined): Promise<{
     readonly reports: readonly NodeJobReport[]
     readonly missing: readonly MissingNode[]

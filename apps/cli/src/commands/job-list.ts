@@ -1,6 +1,7 @@
 import type { ClusterReport, JobPage, KeptJob } from '@nodosum/admin'
 import { type Command, Option } from 'commander'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
+import { Failure } from '../failure.ts'
 import { integerIn } from '../format.ts'
 import {
   hasSelection,
@@ -24,6 +25,7 @@ interface ListFlags extends AdminFlags, SelectionFlags {
   readonly application?: string
   readonly method?: string
   readonly state?: KeptJob['state']
+  readonly newestFirst?: boolean
   readonly payloads?: boolean
   readonly limit: number
 }
@@ -43,6 +45,7 @@ export function listCommand(group: Command): void {
       ).choices([...jobStates, ...keptStates]),
     )
   withSelection(command)
+    .option('--newest-first', 'start with the job that finished, or else was enqueued, last')
     .option('--payloads', 'show the start of each payload')
     .option('-n, --limit <count>', 'maximum number to list', integerIn(1), 20)
     .action(list)
@@ -95,10 +98,14 @@ async function fetchJobs(
   const unread = new Set<string>()
   let all = first
   for (const one of ['dead', ...keptStates]) {
-    // Dead letters arrive oldest first, so more are read to reach the newest.
+    // By default, dead letters arrive oldest first, so more are read to reach the newest.
     all = joinPages(
       all,
-      await fetchState(flags, one, one === 'dead' ? Math.max(limit, pageMax) : limit),
+      await fetchState(
+        flags,
+        one,
+        one === 'dead' && !flags.newestFirst ? Math.max(limit, pageMax) : limit,
+      ),
     )
     if (all.next !== null) unread.add(one)
   }
@@ -118,6 +125,7 @@ async function fetchState(
     application,
     method,
     ...selectionOf(flags),
+    newestFirst: flags.newestFirst ? 'true' : undefined,
     previews: flags.payloads ? 'true' : undefined,
   }
   let all: JobPage<KeptJob> = { jobs: [], next: null }
@@ -130,6 +138,12 @@ async function fetchState(
     }
     const page: JobPage<KeptJob> = await request(flags, 'get', '/api/v1/jobs', { query })
     requireFiltered(flags, page)
+    if (flags.newestFirst && !page.isNewestFirst)
+      throw new Failure(
+        'failed',
+        'This node runs an earlier release, which cannot list the newest jobs first. Pass the --url or --member of an upgraded one',
+        { code: 'ERR_NODOSUM_VERSION_INCOMPATIBLE' },
+      )
     // The earliest releases ignore `method`.
     const jobs = page.jobs.filter((job) => job.method === (method?.trim() ?? job.method))
     all = joinPages(all, { ...page, jobs })

@@ -76,6 +76,8 @@ export interface JobPage<Row = Job> {
   readonly isRestricted?: true | undefined
   /** Confirms a filter by id, group, schedule or time. A node of an earlier release ignores those and omits this. */
   readonly isFiltered?: true | undefined
+  /** Confirms `newestFirst`. A node of an earlier release ignores it and omits this. */
+  readonly isNewestFirst?: true | undefined
 }
 
 /** The number of jobs in each group. */

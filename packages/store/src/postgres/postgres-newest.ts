@@ -100,7 +100,10 @@ function indexesSql(messages: string, states: States): string {
   return `SELECT position FROM (${parts.join(' UNION ALL ')}) AS jobs ORDER BY position DESC ${scanLimit}`
 }
 
-/** A loose index scan finds each queue and priority, whose ready jobs are in the order of their positions. */
+/**
+ * A loose index scan finds each queue and priority, whose ready jobs are in the order of their positions. Here the
+ * planner must see the limit. Otherwise its estimate grows with the backlog, and it spends 50 ms on JIT compilation.
+ */
 function readySql(messages: string, states: States): string {
   const first = (condition: string): string => `(
     SELECT application, route, priority FROM ${messages}, ${inIndexOrder}
@@ -112,6 +115,6 @@ function readySql(messages: string, states: States): string {
         UNION ALL ${first('$3::text IS NULL AND application > queue.application')} LIMIT 1) AS later)
     SELECT unnest(ARRAY(SELECT position FROM ${messages}, ${inIndexOrder}
       WHERE ${readyByPosition} AND ${sameApplication} AND route = queue.route AND priority = queue.priority
-        AND ${isBefore} AND ${isIn(states)} ORDER BY cluster DESC, position DESC ${scanLimit})) AS position
+        AND ${isBefore} AND ${isIn(states)} ORDER BY cluster DESC, position DESC LIMIT $4::int)) AS position
     FROM queue ${states.includes('waiting') ? '' : "WHERE route = 'lost'"}`
 }

@@ -87,7 +87,7 @@ export function jobListRoutes(service: AdminService): readonly ApiRoute[] {
       method: 'get',
       path: '/api/v1/jobs',
       scope: 'read',
-      summary: 'List the jobs of all nodes: oldest first, but finished ones newest first.',
+      summary: 'List the jobs of all nodes. By default, only finished ones come newest first.',
       query: z.object({
         application,
         method: methodName.optional(),
@@ -96,6 +96,9 @@ export function jobListRoutes(service: AdminService): readonly ApiRoute[] {
           .optional()
           .describe('Default: `waiting`, `delayed`, `running` and `retrying`'),
         ...filters,
+        newestFirst: flag.describe(
+          'Order the jobs by the time at which they finished, or else were enqueued',
+        ),
         after: z.string().min(1).optional().describe('The `next` cursor of the previous page'),
         limit: z.coerce.number().int().min(1).max(pageMax).default(pageDefault),
         partial: flag.describe(
@@ -110,6 +113,8 @@ export function jobListRoutes(service: AdminService): readonly ApiRoute[] {
         const { application, method, state, after, limit, partial, previews } = query
         const selection = selectionOf(service, query, scopes)
         const withPayloads = previews === 'true' && scopes.includes('payloads')
+        const newestFirst = query.newestFirst === 'true'
+        if (newestFirst && !inspectorOf(service).listsNewestFirst) unsupported()
         const found = await listJobs(
           // Only the inspector limits the size of the payloads that it reads.
           (partial === 'true' || previews === 'true' ? inspectorOf : jobsOf)(service),
@@ -121,12 +126,14 @@ export function jobListRoutes(service: AdminService): readonly ApiRoute[] {
             limit,
             ...selection,
             ...(withPayloads && { withPayloads }),
+            ...(newestFirst && { newestFirst }),
           },
         )
         return Response.json({
           ...failedStores(service),
           ...restriction(service),
           ...confirmationOf(selection),
+          ...(newestFirst && { isNewestFirst: true }),
           ...found,
           jobs: await redactJobs(service, found.jobs, scopes, deadline),
         })

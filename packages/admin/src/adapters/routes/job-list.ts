@@ -7,6 +7,7 @@ const previewedBytesMax = 32_768
 
 interface ListQuery extends Omit<Parameters<ClusterJobs['list']>[0], 'state'>, JobSelection {
   readonly state?: KeptJob['state'] | undefined
+  readonly newestFirst?: boolean | undefined
   readonly withPayloads?: boolean | undefined
 }
 

@@ -109,6 +109,10 @@ export const page: z.ZodType<JobPage<KeptJob>> = z.object({
   missing: missing.optional(),
   isRestricted,
   isFiltered,
+  isNewestFirst: z
+    .literal(true)
+    .optional()
+    .describe('Confirms `newestFirst`, which earlier releases ignore'),
 })
 
 export const groups: z.ZodType<JobGroups> = z.object({
