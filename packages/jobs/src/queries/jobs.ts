@@ -38,8 +38,10 @@ export class ClusterJobs {
       const answer = await (node === directory.self
         ? answerHere(query, transaction)
         : this.#paced(node, query, () =>
-            channel().request(node as NodeId, frameOf(query), { timeoutMs: firstTimeoutMs }),
-          ).catch(() => null))
+            channel()
+              .request(node as NodeId, frameOf(query), { timeoutMs: firstTimeoutMs })
+              .catch(() => null),
+          ))
       if (answer !== null) return [answer]
       const isOwnId = query.of !== undefined && !isGeneratedId(query.id)
       if (transaction !== undefined || (isOwnId && sharedId() !== null)) return []
