@@ -100,6 +100,9 @@ importers:
 
   apps/bazaar:
     dependencies:
+      '@nodosum/kernel':
+        specifier: workspace:^
+        version: link:../../packages/kernel
       nodosum:
         specifier: workspace:^
         version: link:../../packages/nodosum
@@ -107,9 +110,6 @@ importers:
         specifier: 4.6.7
         version: 4.6.7
     devDependencies:
-      '@nodosum/kernel':
-        specifier: workspace:^
-        version: link:../../packages/kernel
       playwright-core:
         specifier: 1.66.1
         version: 1.66.1

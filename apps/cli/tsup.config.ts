@@ -1,4 +1,3 @@
-import { cp } from 'node:fs/promises'
 import { programBuild } from '../../tools/build/src/package-build.ts'
 
 const command = programBuild({
@@ -20,12 +19,4 @@ const demo = programBuild({
   },
 })
 
-export default [
-  command,
-  {
-    ...demo,
-    outDir: 'demo/program',
-    onSuccess: () =>
-      cp(`${shop}/data`, 'demo/data', { recursive: true, filter: (file) => !file.endsWith('.ts') }),
-  },
-]
+export default [command, { ...demo, outDir: 'demo/program' }]

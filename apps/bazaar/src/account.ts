@@ -5,8 +5,8 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { type JournalContent, readJournal } from './journal.ts'
-import { readCatalogue } from './modules/catalog.ts'
 import type { OrderLine } from './modules/contracts.ts'
+import { sampleCatalogue } from './sample-data.ts'
 import { ShopDatabase } from './shop-database.ts'
 
 /** The records to reconcile: the customer and process journals, and the opening and closing stock. */
@@ -199,7 +199,7 @@ export function readLedgers(directory: string): Ledgers {
   return {
     customers: readJournal(join(directory, 'customers.jsonl')),
     processes,
-    openingStock: new Map(readCatalogue().map(({ sku, stock }) => [sku, stock])),
+    openingStock: new Map(sampleCatalogue().map(({ sku, stock }) => [sku, stock])),
     closingStock: readStock(join(directory, 'shop.db')),
   }
 }

@@ -1,13 +1,7 @@
-import { readFileSync } from 'node:fs'
 import type { Node } from 'nodosum'
 import { type Journal, readJournal } from './journal.ts'
 import { type Order, type OrderResult, storefront } from './modules/contracts.ts'
-import { dataFile } from './paths.ts'
-
-export function readOrders(): readonly Order[] {
-  const lines = readFileSync(dataFile('orders.jsonl'), 'utf8').trimEnd().split('\n')
-  return lines.map((line) => JSON.parse(line) as Order)
-}
+import { sampleOrders } from './sample-data.ts'
 
 /** Overall timeout of an order. Longer than it takes to detect a dead process. */
 const orderTimeoutMs = 30_000
@@ -43,7 +37,7 @@ export class Customers {
   constructor(options: { node: Node; journal: Journal; ordersPerSecond: number }) {
     this.#node = options.node
     this.#journal = options.journal
-    this.#orders = readOrders()
+    this.#orders = sampleOrders()
     const count = Math.ceil(options.ordersPerSecond * secondsPerOrder)
     this.#pauseMs = (1_000 * count) / options.ordersPerSecond
     const earlier = readEarlierRuns(options.journal.file)

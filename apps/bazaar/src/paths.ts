@@ -4,10 +4,6 @@ import { fileURLToPath } from 'node:url'
 
 const extension = extname(import.meta.url)
 
-export function dataFile(name: string): URL {
-  return new URL(`../data/${name}`, import.meta.url)
-}
-
 /** Returns the Node.js arguments that run another program in this folder. */
 export function programArgs(name: 'process' | 'account'): readonly string[] {
   const file = fileURLToPath(new URL(`./${name}${extension}`, import.meta.url))

@@ -5,12 +5,13 @@ import { closeOnSignals } from 'nodosum'
 import { createDemoNode } from './create-demo-node.ts'
 import { FileLogger } from './file-logger.ts'
 import { Journal } from './journal.ts'
-import { catalogModule, readCatalogue } from './modules/catalog.ts'
+import { catalogModule } from './modules/catalog.ts'
 import { inventoryModule } from './modules/inventory.ts'
 import { notificationsModule } from './modules/notifications.ts'
 import { ordersModule } from './modules/orders.ts'
 import { paymentsModule } from './modules/payments.ts'
 import { resumeOrders, storefrontModule } from './modules/storefront.ts'
+import { sampleCatalogue } from './sample-data.ts'
 import { ShopDatabase } from './shop-database.ts'
 
 const [name, directory] = process.argv.slice(2)
@@ -24,7 +25,7 @@ if (process.connected === false) process.exit(1)
 
 for (const folder of ['journals', 'logs']) mkdirSync(join(directory, folder), { recursive: true })
 const database = new ShopDatabase(join(directory, 'shop.db'))
-database.open(readCatalogue())
+database.open(sampleCatalogue())
 const journal = new Journal(join(directory, 'journals', `${name}.jsonl`))
 // Makes an empty journal detectable.
 journal.write({ event: 'started', pid: process.pid })

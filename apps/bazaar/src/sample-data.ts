@@ -1,14 +1,9 @@
 /**
- * Generates the demo's catalogue and orders, here or in the given directory:
- * `node -C nodosum-source apps/bazaar/data/generate.ts`.
- * The output is deterministic for a given seed.
+ * Generates the demo's made-up catalogue and orders. The seed is fixed, because all processes must agree on them, and
+ * so must a later run that continues from `--directory`.
  */
-import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
-import { seededRandom } from '@nodosum/kernel'
-
-const random = seededRandom('bazaar')
+import { type Random, seededRandom } from '@nodosum/kernel'
+import type { Order, Product } from './modules/contracts.ts'
 
 const categories = [
   {
@@ -98,51 +93,62 @@ const orderCount = 4_000
 const wanted = (index: number): number => Math.sqrt(index / productCount)
 
 /**
- * Stock for about thirty passes through the orders file, so that most orders succeed. One product in fifty is
+ * Stock for about thirty passes through the orders, so that most orders succeed. One product in fifty is
  * scarce and sells out, so that some orders fail and overselling is possible.
  */
-function openingStock(index: number): number {
+function openingStock(index: number, random: Random): number {
   if (random.float() < 1 / 50) return random.integer(1, 4)
   const unitsOfOneRound = orderCount * 5 * (wanted(index + 1) - wanted(index))
   return Math.ceil(30 * unitsOfOneRound) + random.integer(50, 150)
 }
 
-const products: object[] = []
-const skus: string[] = []
-const seen = new Set<string>()
-while (products.length < productCount) {
-  const category = random.pick(categories)
-  if (category === undefined) break
-  const form = random.pick<string>(category.forms)
-  const name = `${random.pick(qualities)} ${random.pick<string>(category.nouns)}, ${form}`
-  if (seen.has(name) && random.float() < 0.9) continue
-  seen.add(name)
-  const sku = `${category.name.slice(0, 3)}-${String(products.length + 1).padStart(4, '0')}`
-  const span = category.to - category.from
-  const priceCents = Math.round((category.from + span * random.float() ** 2) / 10) * 10 - 1
-  const stock = openingStock(products.length)
-  products.push({ sku, name, category: category.name, priceCents, stock })
-  skus.push(sku)
-}
-
-const lines: string[] = []
-for (let number = 1; number <= orderCount; number++) {
-  const chosen = new Map<string, number>()
-  const count = random.integer(1, 4)
-  for (let line = 0; line < count; line++) {
-    // The inverse of `wanted`.
-    const index = Math.floor(productCount * random.float() ** 2)
-    chosen.set(skus[index] as string, random.integer(1, 3))
+function generateProducts(random: Random): Product[] {
+  const products: Product[] = []
+  const seen = new Set<string>()
+  while (products.length < productCount) {
+    const category = random.pick(categories)
+    if (category === undefined) break
+    const form = random.pick<string>(category.forms)
+    const name = `${random.pick(qualities)} ${random.pick<string>(category.nouns)}, ${form}`
+    if (seen.has(name) && random.float() < 0.9) continue
+    seen.add(name)
+    const sku = `${category.name.slice(0, 3)}-${String(products.length + 1).padStart(4, '0')}`
+    const span = category.to - category.from
+    const priceCents = Math.round((category.from + span * random.float() ** 2) / 10) * 10 - 1
+    const stock = openingStock(products.length, random)
+    products.push({ sku, name, category: category.name, priceCents, stock })
   }
-  const orderId = `order-${String(number).padStart(5, '0')}`
-  const order = [...chosen].map(([sku, quantity]) => ({ sku, quantity }))
-  lines.push(
-    JSON.stringify({ orderId, customer: `customer-${random.integer(1, 900)}`, lines: order }),
-  )
+  return products
 }
 
-const directory = process.argv[2] ?? fileURLToPath(new URL('.', import.meta.url))
-const text = products.map((product) => JSON.stringify(product)).join(',\n')
-writeFileSync(join(directory, 'catalogue.json'), `[\n${text}\n]\n`)
-writeFileSync(join(directory, 'orders.jsonl'), `${lines.join('\n')}\n`)
-process.stdout.write(`${products.length} products, ${lines.length} orders\n`)
+function generateOrders(products: readonly Product[], random: Random): Order[] {
+  const orders: Order[] = []
+  for (let number = 1; number <= orderCount; number++) {
+    const chosen = new Map<string, number>()
+    const count = random.integer(1, 4)
+    for (let line = 0; line < count; line++) {
+      // The inverse of `wanted`.
+      const index = Math.floor(productCount * random.float() ** 2)
+      chosen.set((products[index] as Product).sku, random.integer(1, 3))
+    }
+    const orderId = `order-${String(number).padStart(5, '0')}`
+    const lines = [...chosen].map(([sku, quantity]) => ({ sku, quantity }))
+    orders.push({ orderId, customer: `customer-${random.integer(1, 900)}`, lines })
+  }
+  return orders
+}
+
+const random = seededRandom('bazaar')
+let catalogue: readonly Product[] | undefined
+let orders: readonly Order[] | undefined
+
+export function sampleCatalogue(): readonly Product[] {
+  catalogue ??= generateProducts(random)
+  return catalogue
+}
+
+/** The orders continue the catalogue's random numbers. Only the process with the customers needs them. */
+export function sampleOrders(): readonly Order[] {
+  orders ??= generateOrders(sampleCatalogue(), random)
+  return orders
+}

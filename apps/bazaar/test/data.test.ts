@@ -1,34 +1,21 @@
-import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { createHash } from 'node:crypto'
 import { expect, it } from 'vitest'
-import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
-import { readOrders } from '../src/customers.ts'
-import { readCatalogue } from '../src/modules/catalog.ts'
+import { sampleCatalogue, sampleOrders } from '../src/sample-data.ts'
 
-const data = fileURLToPath(new URL('../data/', import.meta.url))
+const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex')
 
-it('matches the output of its generator', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'bazaar-data-'))
-  const flags = [...packageFlags, '--disable-warning=ExperimentalWarning']
-  const { status, stderr } = spawnSync(
-    process.execPath,
-    [...flags, join(data, 'generate.ts'), directory],
-    { encoding: 'utf8' },
-  )
-  expect({ status, stderr }).toEqual({ status: 0, stderr: '' })
-  for (const name of ['catalogue.json', 'orders.jsonl']) {
-    const isSame = readFileSync(join(directory, name)).equals(readFileSync(join(data, name)))
-    expect({ name, isSame }).toEqual({ name, isSame: true })
-  }
-  rmSync(directory, { recursive: true })
+it('equals the files of earlier releases, so that their runs can be continued', () => {
+  const orders = sampleOrders().map((order) => `${JSON.stringify(order)}\n`)
+  const products = sampleCatalogue().map((product) => JSON.stringify(product))
+  expect([hashOf(`[\n${products.join(',\n')}\n]\n`), hashOf(orders.join(''))]).toEqual([
+    '123755dc1dba51396344b004c4a967c5f3a548380633f0b3999b8677b6478e5e',
+    '0a33e1df269bbc0da9675d06c413e901a7c71515f10acb9d9b900c896b1de199',
+  ])
 })
 
 it('has stock for most orders, and a few products that sell out early', () => {
-  const left = new Map(readCatalogue().map(({ sku, stock }) => [sku, stock]))
-  const orders = readOrders()
+  const left = new Map(sampleCatalogue().map(({ sku, stock }) => [sku, stock]))
+  const orders = sampleOrders()
   let short = 0
   orders.forEach(({ lines }, index) => {
     const isShort = lines.some(({ sku, quantity }) => (left.get(sku) as number) < quantity)

@@ -4,15 +4,15 @@ import { join } from 'node:path'
 import { type Implementation, isNodosumError } from 'nodosum'
 import { createTestCluster } from 'nodosum/testing'
 import { expect, it, onTestFinished } from 'vitest'
-import { readOrders } from '../src/customers.ts'
 import { Journal, readJournal } from '../src/journal.ts'
-import { catalogModule, readCatalogue } from '../src/modules/catalog.ts'
+import { catalogModule } from '../src/modules/catalog.ts'
 import { type OrderResult, storefront } from '../src/modules/contracts.ts'
 import { inventoryModule } from '../src/modules/inventory.ts'
 import { notificationsModule } from '../src/modules/notifications.ts'
 import { ordersModule } from '../src/modules/orders.ts'
 import { paymentsModule } from '../src/modules/payments.ts'
 import { storefrontModule } from '../src/modules/storefront.ts'
+import { sampleCatalogue, sampleOrders } from '../src/sample-data.ts'
 import { ShopDatabase } from '../src/shop-database.ts'
 
 const ordered = 40
@@ -21,7 +21,7 @@ const patience = { timeoutMs: 20_000 }
 it('every order is decided once, even if a node is killed mid-run', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'bazaar-modules-'))
   const database = new ShopDatabase(join(directory, 'shop.db'))
-  database.open(readCatalogue())
+  database.open(sampleCatalogue())
   const journal = new Journal(join(directory, 'journal.jsonl'))
   onTestFinished(() => {
     journal.close()
@@ -42,7 +42,7 @@ it('every order is decided once, even if a node is killed mid-run', async () => 
     // The customers' node runs no module.
     options: (nodeId) => (nodeId === 'customers' ? {} : { applications: modules() }),
   })
-  const orders = readOrders().slice(0, ordered)
+  const orders = sampleOrders().slice(0, ordered)
   const place = (order: (typeof orders)[number]): Promise<OrderResult> =>
     cluster
       .node('customers')

@@ -1,4 +1,5 @@
 // @module-tag alone
+
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -7,6 +8,7 @@ import { DatabaseSync } from 'node:sqlite'
 import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { requireAbilities } from '../../../tools/test-support/src/system-programs.ts'
+import { sampleCatalogue } from '../src/sample-data.ts'
 import { childrenOf, isRunning } from './child-processes.ts'
 
 const source = (name: string): string => fileURLToPath(new URL(`../src/${name}`, import.meta.url))
@@ -87,8 +89,7 @@ function recompute(): Record<string, number> {
       sold.set(sku, (sold.get(sku) ?? 0) + quantity)
     }
   }
-  const catalogue = new URL('../data/catalogue.json', import.meta.url)
-  const products = JSON.parse(readFileSync(catalogue, 'utf8')) as { sku: string; stock: number }[]
+  const products = sampleCatalogue()
   const database = new DatabaseSync(join(directory, 'shop.db'))
   const rows = database.prepare('SELECT sku, left FROM stock').all()
   const left = new Map(rows.map((row) => [row.sku, Number(row.left)]))

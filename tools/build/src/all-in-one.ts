@@ -79,7 +79,6 @@ await build({
   entry: ['shop', 'process', 'account'].map((name) => `${shop}/src/${name}.ts`),
   outDir: 'dist/demo/program',
 })
-cpSync(`${shop}/data`, 'dist/demo/data', { recursive: true })
 
 /** Maps each entry of each package to its source. */
 function entrySources(): Record<string, string> {
