@@ -13,6 +13,7 @@ interface Peer {
   /** The id of its shared store. An earlier release announces none. */
   readonly store?: string
   readonly state?: string
+  readonly lacksPages?: boolean
   /** Replaces its answers. */
   readonly fault?: () => Promise<never>
 }
@@ -34,9 +35,10 @@ function jobsWith(peers: Record<string, Peer>, { hasMembership = true } = {}) {
   const view = hasMembership
     ? { members, processes: () => processes }
     : { candidates: () => Object.keys(nodes) }
-  const request = async (node: string, { verb }: QueryFrame) => {
-    const { store, fault } = nodes[node] as Peer
+  const request = async (node: string, { kind, verb }: QueryFrame) => {
+    const { store, fault, lacksPages } = nodes[node] as Peer
     await fault?.()
+    if (kind === 'page') return lacksPages ? await rejecting('ERR_NODOSUM_NO_HANDLER')() : null
     const counts = { waiting: 1, delayed: 0, running: 0, retrying: 0, dead: 0, oldestDueMs: 1 }
     return verb === 'store' ? store : [{ application: 'mail', ...counts }]
   }
@@ -48,9 +50,10 @@ function jobsWith(peers: Record<string, Peer>, { hasMembership = true } = {}) {
     codec: null as never,
     timeoutMs: 1_000,
   }
+  const lists = new JobLists(dependencies, new StoreFinder(dependencies))
   return {
-    waiting: async () =>
-      (await new JobLists(dependencies, new StoreFinder(dependencies)).count())[0]?.waiting,
+    lists,
+    waiting: async () => (await lists.count())[0]?.waiting,
     inspector: new JobInspector(dependencies as never),
   }
 }
@@ -83,4 +86,13 @@ it('reads each store of fixed peers once, also while a peer is down', async () =
   const down = { store: own, fault: rejecting('ERR_NODOSUM_REQUEST_TIMEOUT') }
   const peers = { a: { store: own }, b: { store: other }, c: { store: other }, down }
   expect(await jobsWith(peers, { hasMembership: false }).waiting()).toBe(2)
+})
+
+it('refuses a page of the newest jobs and kept counts while a store has only an earlier release', async () => {
+  const { lists } = jobsWith({ a: { store: other, lacksPages: true } })
+  const refusal = { code: 'ERR_NODOSUM_VERSION_INCOMPATIBLE' }
+  await expect(lists.list({ newestFirst: true })).rejects.toMatchObject(refusal)
+  await expect(lists.count({ withKept: true })).rejects.toMatchObject(refusal)
+  const mixed = jobsWith({ a: { store: other, lacksPages: true }, b: { store: other } })
+  expect(await mixed.lists.list({ newestFirst: true })).toEqual({ jobs: [], next: null })
 })
