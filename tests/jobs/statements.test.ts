@@ -27,7 +27,7 @@ async function counting(nodes: readonly string[], handlerConcurrencyMax = 10) {
 }
 
 it.each([
-  { from: 'worker-1', isKeyed: false, writes: 3 },
+  { from: 'worker-1', isKeyed: false, writes: 2 },
   { from: 'web', isKeyed: false, writes: 3 },
   { from: 'worker-1', isKeyed: true, writes: 4 },
 ])('a single job takes $writes writes: %o', async ({ from, isKeyed, writes }) => {

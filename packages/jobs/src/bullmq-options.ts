@@ -9,7 +9,7 @@ const equivalents: ReadonlyMap<string, string> = new Map([
   ['delay', 'enqueue(method, payload, { delayMs })'],
   ['backoff', 'job({ redeliveryMinMs }), or a RetryAfterError from the handler'],
   ['removeOnComplete', 'job({ keepMs })'],
-  ['removeOnFail', 'node.deadLetters.purge()'],
+  ['removeOnFail', 'job({ deadLettersKeptMs }), or node.deadLetters.purge()'],
   ['repeat', 'node.jobs.setSchedule()'],
   ['pattern', 'setSchedule(method, payload, { cron })'],
   ['every', 'setSchedule(method, payload, { everyMs })'],

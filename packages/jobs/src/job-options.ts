@@ -20,6 +20,16 @@ export interface JobOptions {
   readonly handlerTimeoutMs?: number | undefined
   /** An application's jobs with a higher priority start first: an integer from -1,000 to 1,000. Default: 0. */
   readonly priority?: number | undefined
+  /**
+   * At most this many of an application's jobs with the same `group` run at once in the cluster, 1 to 1,000. It does not
+   * limit a job without a group. Requires PostgreSQL. Default: no limit.
+   */
+  readonly groupConcurrencyMax?: number | undefined
+  /**
+   * Deletes the job's dead letter after this time, 0 to a year; with 0, none is stored. It only shortens the node's
+   * `deadLettersKeptMs`, and never below the method's `keepMs`.
+   */
+  readonly deadLettersKeptMs?: number | undefined
 }
 
 /** Limits on an application's jobs across all its workers. Give every worker the same. */
@@ -41,10 +51,14 @@ export function integer(min: number, max: number): CallOption {
 /** Upper limit of `expiresInMs`: one year. */
 const expiresInMsLimit = 31_536_000_000
 
-const upToAYear: CallOption = {
-  takes: `a number of milliseconds from 1 to ${expiresInMsLimit}`,
-  accepts: (value) => typeof value === 'number' && value >= 1 && value <= expiresInMsLimit,
+function millisecondsFrom(min: number): CallOption {
+  return {
+    takes: `a number of milliseconds from ${min} to ${expiresInMsLimit}`,
+    accepts: (value) => typeof value === 'number' && value >= min && value <= expiresInMsLimit,
+  }
 }
+
+const upToAYear = millisecondsFrom(1)
 
 /** The options of a method or schedule that only its workers read, so they are not stored with its jobs. */
 export const handlerOptions: CallOptions = new Map([['expectedDurationMs', upToAYear]])
@@ -57,6 +71,8 @@ export const jobOptions: CallOptions = new Map([
   ['redeliveryMaxMs', callDuration(1)],
   ['handlerTimeoutMs', callDuration(1)],
   ['priority', integer(-1_000, 1_000)],
+  ['groupConcurrencyMax', integer(1, 1_000)],
+  ['deadLettersKeptMs', millisecondsFrom(0)],
 ])
 
 /** @throws `CONFIG_INVALID` if the first backoff is above the longest */

@@ -36,6 +36,11 @@ export interface Envelope {
   readonly priority?: number | undefined
   /** Messages of one application with the same key run one at a time, in order. Requires PostgreSQL. */
   readonly orderingKey?: string | undefined
+  /** At most `groupConcurrencyMax` messages of one application and group run at once. Requires PostgreSQL. */
+  readonly group?: string | undefined
+  readonly groupConcurrencyMax?: number | undefined
+  /** Shortens the retention of the message's dead letter. With 0, none is stored. */
+  readonly deadLettersKeptMs?: number | undefined
 }
 
 /** Tells waiters of a job's progress or of its end. Only a job that has completed comes with its outcome. */

@@ -8,6 +8,7 @@ import type {
   JobState,
   MessageToStore,
   QueueName,
+  Settlement,
   StoredJob,
   StoredMessage,
 } from '@nodosum/kernel'
@@ -41,6 +42,7 @@ export function messageOf(
   message.dueMs = dueMs
   if (row.run_at_ms) message.runAtMs = Number(row.run_at_ms)
   if (Number(row.turn) > 0) message.turn = Number(row.turn)
+  if (row.group_key) message.groupKey = row.group_key as string
   return message
 }
 
@@ -55,6 +57,14 @@ export function runAtOf({
   placement,
 }: Pick<MessageToStore, 'dueMs' | 'placement'>): number | null {
   return placement?.isRunning === false && dueMs > 0 ? Math.round(dueMs) : null
+}
+
+/** Returns the due time and the deferral of a retry. @param isWoken whether `markWoken` has marked its job */
+export function delayOf(
+  retry: Settlement & { readonly kind: 'postponed' },
+  isWoken: boolean | undefined,
+): Pick<typeof retry, 'dueMs' | 'deferredMs'> {
+  return isWoken && retry.wokenMs !== undefined ? { dueMs: retry.wokenMs } : retry
 }
 
 export function jobOf(row: SqlRow): StoredJob {
@@ -103,7 +113,7 @@ export function countsOf(
     rows.map((row) => ({
       ...noJobs(row.application as string),
       [row.state as JobState]: Number(row.count),
-      oldestDueMs: isWaiting(row) ? Number(row.oldest) : null,
+      oldestDueMs: isWaiting(row) && row.oldest != null ? Number(row.oldest) : null,
     })),
   ).map((counts) => withExpiry(counts, expiries.get(counts.application) ?? never, nowMs))
 }

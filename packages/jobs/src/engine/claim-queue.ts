@@ -52,6 +52,8 @@ export class ClaimQueue {
   readonly commits: ExpectedCommits
   /** Jobs that are claimed and not yet settled. */
   inFlight = 0
+  /** Whether a job is being inserted that may get one of this node's slots. */
+  isOffering = false
   #claims = 0
   #returning = 0
   #needsSweep = false

@@ -1,4 +1,4 @@
-import type { StoredMessage, TimerHandle } from '@nodosum/kernel'
+import type { MessageToStore, StoredMessage, TimerHandle } from '@nodosum/kernel'
 import { parseRecord } from '../json-checks.ts'
 import type { OutboxDependencies } from '../ports.ts'
 import type { Queues } from '../store/queues.ts'
@@ -22,7 +22,7 @@ const promptMs = 50
 export interface ClaimerDependencies
   extends Pick<
     OutboxDependencies,
-    'store' | 'options' | 'scheduler' | 'onlyEnqueues' | 'pauses' | 'lastResort'
+    'self' | 'store' | 'options' | 'scheduler' | 'onlyEnqueues' | 'pauses' | 'lastResort'
   > {
   readonly state: OutboxState
   readonly lease: Lease
@@ -31,6 +31,11 @@ export interface ClaimerDependencies
   nowMs(): number
   /** Resolves when the message is settled, and never rejects. Releases the slot. */
   dispatch(message: StoredMessage, claim: Claim): Promise<void>
+}
+
+export interface ClaimOffer extends NonNullable<MessageToStore['claimOffer']> {
+  /** Call when the insert has succeeded or failed. Returns true if the job is claimed, and will start. */
+  end(message: StoredMessage): boolean
 }
 
 function startNow({ route }: ClaimQueue): Claim {
@@ -156,6 +161,60 @@ export class Claimer {
     return slot === undefined ? null : { route, mode: 'start', slot }
   }
 
+  /**
+   * Asks this node's own worker for a slot, for a single job that a shared store is about to insert. If the slot is
+   * there when the store writes, the job needs no claim of its own.
+   */
+  offerClaim(route: string, payload: Uint8Array): ClaimOffer | undefined {
+    const { self: worker, state, lease, nowMs } = this.#dependencies
+    const queue = this.#queue(route)
+    // The next job of a loop finds the previous one undispatched, so the loop's jobs spread over the workers.
+    if (queue.isOffering || this.#claimed.length > 0 || !this.#isIdleWorker(queue)) return undefined
+    // The caller may reuse its buffer before the job has started.
+    const bytes = Buffer.from(payload)
+    const { promise, resolve } = Promise.withResolvers<void>()
+    let claim: Claim | undefined
+    let dueMs = 0
+    let isConfirmed = false
+    queue.isOffering = true
+    queue.workers.demand(1)
+    return {
+      take: () => {
+        const [slot] = !claim && this.#isIdleWorker(queue) ? queue.workers.acquire(1) : []
+        if (slot === undefined) return null
+        claim = { route: queue.route, mode: 'start', slot }
+        this.#count(queue, 1, bytes.length)
+        state.claiming(1)
+        this.#claims.add(promise)
+        dueMs = lease.untilMs(nowMs())
+        return { nowMs: nowMs(), untilMs: dueMs, worker }
+      },
+      confirm: () => {
+        isConfirmed = true
+      },
+      end: (message) => {
+        queue.isOffering = false
+        this.schedule()
+        if (claim === undefined) return false
+        this.stored({ ...message, payload: bytes, attempts: 1, dueMs }, claim, isConfirmed)
+        state.claiming(-1)
+        this.#claims.delete(promise)
+        resolve()
+        return isConfirmed
+      },
+    }
+  }
+
+  /** Whether this node runs the queue's jobs by itself, and knows of none that should get its next slot. */
+  #isIdleWorker(queue: ClaimQueue): boolean {
+    const { workers, backlog, prefetch } = queue
+    if (backlog.mayHaveJobs || queue.isClaiming || queue.isReturning) return false
+    if (prefetch.isActive || prefetch.ahead > 0 || this.#capacity <= 0) return false
+    if (this.#isStopped || this.#dependencies.onlyEnqueues?.()) return false
+    if (workers.mode() !== 'slots' || workers.onlyWorker !== this.#dependencies.self) return false
+    return this.#rivals(queue).length === 0
+  }
+
   /** @param isStored false if the write has failed */
   stored(message: StoredMessage, claim: Claim, isStored: boolean): void {
     const queue = this.#queue(claim.route.text)
@@ -220,6 +279,7 @@ export class Claimer {
     for (const [route, queue] of this.#queues) {
       if (queue.isClaiming || queue.inFlight > 0 || queue.commits.isWaiting || queue.hasDemand)
         continue
+      if (queue.isOffering) continue
       queue.workers.demand(0)
       queue.prefetch.forbid()
       this.#queues.delete(route)
@@ -304,11 +364,12 @@ export class Claimer {
   #serve(queue: ClaimQueue, mayClaim = false): void {
     const { workers, backlog, prefetch } = queue
     if (this.#dependencies.onlyEnqueues?.()) backlog.waiting = 0
-    const mode = backlog.waiting + prefetch.ahead === 0 || this.#isStopped ? 'none' : workers.mode()
+    const ahead = prefetch.ahead + Number(queue.isOffering)
+    const mode = backlog.waiting + ahead === 0 || this.#isStopped ? 'none' : workers.mode()
     for (const [message, claim] of queue.takePrefetched(mode === 'slots'))
       this.#dispatch(queue, message, claim)
     if (mode !== 'none' && mayClaim) this.#claimMore(queue, mode)
-    const wanted = prefetch.ahead + (this.#capacity > 0 ? backlog.waiting : 0)
+    const wanted = ahead + (this.#capacity > 0 ? backlog.waiting : 0)
     workers.demand(mode === 'slots' ? wanted : 0)
   }
 

@@ -1,5 +1,6 @@
 import type { HealthProblem, TimerHandle } from '@nodosum/kernel'
 import type { OutboxDependencies } from '../ports.ts'
+import { deleteExpiredLetters } from '../records/dead-letter-expiry.ts'
 import { enlistOutcomes } from '../records/kept-job.ts'
 import type { TaskFailures } from '../stats/task-failures.ts'
 
@@ -86,6 +87,7 @@ export class Cleaner {
   async #pruneDeadLetters(): Promise<void> {
     const { store, options, scheduler } = this.#dependencies
     if (store.figures.dead === 0) return
+    await deleteExpiredLetters(store, scheduler.wallMs(), () => !this.#isClosed)
     const beforeMs = scheduler.wallMs() - options.deadLettersKeptMs
     this.#logPruned(await store.purge({ beforeMs }), 'layers.messaging.deadLettersKeptMs')
     let removed = 0

@@ -7,6 +7,8 @@ import {
 } from '@nodosum/kernel'
 import { JobOffers, type RunEnd } from '@nodosum/kernel/internal'
 import type { DeliveryFailure, Envelope, OutboxDependencies } from '../ports.ts'
+import { expiryRecord, ownRetentionMs } from '../records/dead-letter-expiry.ts'
+import { groupLimitOf } from '../records/group-limit.ts'
 import { uniqueKeyIn } from '../records/job-ids.ts'
 import type { EncodedStatus } from '../records/job-status.ts'
 import { reportReplaced } from '../records/replaced-job.ts'
@@ -89,13 +91,13 @@ export class Completer<Call extends Envelope> {
   /** Resolves with false if the job was already gone. */
   ack(message: StoredMessage, call?: Call): Promise<boolean> {
     const { store, lease, poller } = this.#dependencies
-    if (call?.orderingKey === undefined) {
+    if (call?.orderingKey === undefined && message.groupKey === undefined) {
       const isInBacklog = lease.isShared && poller.claimer(message.application).hasBacklog
       return this.#settle(message, isInBacklog ? ackedInBacklog : acked)
     }
     const settled = this.#settle(message, acked)
-    if (store.has.keyWakeUps) return settled
-    // The key's next job is ready now, most likely in the same queue.
+    if (store.has.keyWakeUps || call === undefined) return settled
+    // The next job of the key or group is ready now, most likely in the same queue.
     const queue = { application: message.application, route: this.routeOf(message, call, 0) }
     return settled.then((isSettled) => {
       poller.placed(queue, 0, call.priority)
@@ -161,12 +163,14 @@ export class Completer<Call extends Envelope> {
    * Runs a job again later, without counting the attempt or recording a failure.
    *
    * @param goesBehind false if a deploy has interrupted the job, which then keeps its place
+   * @param mayBeWoken whether a `runNow` during the attempt cancels the delay
    */
   async postpone(
     message: StoredMessage,
     call: Call,
     delayMs: number,
     goesBehind: boolean,
+    mayBeWoken = false,
   ): Promise<void> {
     const { store, state, nowMs } = this.#dependencies
     const { queues, has } = store
@@ -175,6 +179,7 @@ export class Completer<Call extends Envelope> {
       attempts: message.attempts - 1,
       dueMs: nowMs() + delayMs,
       goesBehind,
+      ...(mayBeWoken && { wokenMs: nowMs() }),
     } as const
     const deferredMs = Math.max(0, Math.ceil(delayMs) - shortPostponementMs)
     if (!has.queues || has.records || deferredMs === 0)
@@ -205,7 +210,7 @@ export class Completer<Call extends Envelope> {
       this.ended(message, call)
       return false
     }
-    await this.postpone(message, call, delayMs, true)
+    await this.postpone(message, call, delayMs, true, true)
     // A replacement that has arrived meanwhile would otherwise wait for the whole delay.
     if (!(await this.#mustGiveWay(message))) return true
     return !(await this.#giveWay(message, call, message.attempts - 1))
@@ -265,7 +270,8 @@ export class Completer<Call extends Envelope> {
     const { priority = 0, orderingKey } = call
     const dueMs = Math.ceil(requeue.dueMs ?? 0)
     const route = to === 'queued' ? this.routeOf({ id, application, failures }, call, attempts) : to
-    const placement = { route, isRunning: to === 'lost', priority, orderingKey }
+    const groupLimit = groupLimitOf(call)
+    const placement = { route, isRunning: to === 'lost', priority, orderingKey, groupLimit }
     const isSettled = await this.#settle(message, {
       ...terms,
       ...this.#newEnvelope(message, call),
@@ -293,7 +299,10 @@ export class Completer<Call extends Envelope> {
     const call = this.callOf(message)
     if (call?.features?.schedule)
       await this.endRun(message, call, { state: 'dead', finishedMs: diedMs, errorCode: reason })
-    if (!(await this.#settle(message, settlement))) return
+    const keptMs = ownRetentionMs(call)
+    if (keptMs) await this.#scheduleExpiry(message, diedMs, keptMs)
+    const final = keptMs === 0 ? { ...settlement, isDiscarded: true } : settlement
+    if (!(await this.#settle(message, final))) return
     const { state, logger, onDeadLetter } = this.#dependencies
     const { application, id, attempts, position, envelope, acceptedMs, payload } = message
     state.counters.deadLettered += 1
@@ -305,6 +314,15 @@ export class Completer<Call extends Envelope> {
     const job = { messageId: id, application, position, acceptedMs, payloadBytes: payload.length }
     onDeadLetter?.({ ...job, attempts, reason, diedMs, failures }, envelope)
     this.ended(message, call)
+  }
+
+  /** After a failure, as on a full disk, the dead letter stays for as long as the node keeps any. */
+  async #scheduleExpiry(message: StoredMessage, diedMs: number, keptMs: number): Promise<void> {
+    const { store, state, options } = this.#dependencies
+    if (keptMs >= options.deadLettersKeptMs) return
+    const expiresMs = Math.ceil(diedMs + options.deadLettersKeptMs)
+    const record = expiryRecord(message, diedMs, keptMs, expiresMs)
+    await store.records.write(record, true).catch(state.reportError)
   }
 
   /** Deletes an expired job of a dormant route. */

@@ -1,5 +1,6 @@
 import type { StoredMessage } from '@nodosum/kernel'
 import type { DeliveryFailure, Envelope, OutboxDependencies } from '../ports.ts'
+import { groupLimitOf } from '../records/group-limit.ts'
 import { afterPostponement, withStart } from '../records/run-history.ts'
 import type { PostponedJobs } from '../stats/postponed-jobs.ts'
 import { AttemptStarts } from './attempt-starts.ts'
@@ -115,12 +116,15 @@ export class Executor<Call extends Envelope> {
   }
 
   #mayStart(message: StoredMessage, call: Call, { route, mode }: Claim): boolean {
-    const { nowMs, completer, workers } = this.#dependencies
+    const { nowMs, completer, workers, store } = this.#dependencies
     const atMs = nowMs()
     if (mode !== 'start' || atMs < earliestMs(message, call) || atMs >= message.expiresMs)
       return false
     // After its lease, another node may have rescued the job, and a caller may have cancelled it.
     if (atMs >= message.dueMs) return false
+    // An earlier release has stored the job without its limit, as for a schedule's tick. The way back adds that.
+    if (message.groupKey === undefined && groupLimitOf(call) && store.queues.supportsGroupLimits)
+      return false
     if (
       attemptsLeft(message.failures, message.attempts - 1, call) <= 0 ||
       workers.isPaused?.(message.application, call)

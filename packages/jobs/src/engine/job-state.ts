@@ -11,6 +11,7 @@
  * | `completed` | Its handler has returned                       | deleted                           |                            |
  *
  * A `queued` job behind an older one with the same ordering key is also `parked`, which hides it from claims.
+ * One that would exceed its `groupConcurrencyMax` is `blocked` in the same way.
  *
  * Only a claim leads to `running`, and only `Lease.settle` ends a claim. A shared store makes that change only if the
  * row still matches `expectedRow`. The exception is a completion, which counts whichever attempt reports it.
@@ -28,6 +29,16 @@ export interface ClaimedJob extends StoredMessage {
 
 /** Describes the row of a claim that is still held. */
 export function expectedRow(
+  job: ClaimedJob,
+  untilMs: number,
+  checksState: boolean,
+): NonNullable<Settlement['claim']> {
+  const { application, groupKey: key } = job
+  const row = claimedRow(job, untilMs, checksState)
+  return key === undefined ? row : { ...row, group: { application, key } }
+}
+
+function claimedRow(
   { id, attempts, examinedIn }: ClaimedJob,
   untilMs: number,
   checksState: boolean,
@@ -46,7 +57,10 @@ export interface QueueRoute {
 
 /** The end of a claim, after which the job can be claimed again. */
 export interface Requeue
-  extends Pick<Settlement & { kind: 'postponed' }, 'deferredMs' | 'givesWay' | 'goesBehind'> {
+  extends Pick<
+    Settlement & { kind: 'postponed' },
+    'deferredMs' | 'givesWay' | 'goesBehind' | 'wokenMs'
+  > {
   readonly to: ClaimableState
   /** The attempts that count. */
   readonly attempts: number

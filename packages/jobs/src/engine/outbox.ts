@@ -15,11 +15,17 @@ import {
 import { within } from '@nodosum/kernel/internal'
 import type { DeadLetterSummary, Envelope, OutboxDependencies } from '../ports.ts'
 import { withBoundTransaction } from '../records/bind-transaction.ts'
+import { groupLimitOf } from '../records/group-limit.ts'
 import { updatedEnvelope } from '../records/run-history.ts'
 import type { StoredSnapshot } from '../stats/snapshot.ts'
 import { StoreCounter } from '../stats/store-counter.ts'
 import { completeStore } from '../store/complete-store.ts'
-import { checkPlacement, checkTransaction, noTransactionsError } from '../store/features.ts'
+import {
+  checkPlacement,
+  checkTransaction,
+  noTransactionsError,
+  requireGroupLimits,
+} from '../store/features.ts'
 import type { JobStore } from '../store/job-store.ts'
 import type { Queues } from '../store/queues.ts'
 import type { Claim } from './claim-queue.ts'
@@ -202,6 +208,8 @@ export class Outbox<
         ? ({ ...message.call, deliveriesMax: options.deliveriesMax } as Call)
         : message.call
     checkPlacement(store, given.priority ?? 0, given.orderingKey)
+    const groupLimit = groupLimitOf(given)
+    if (groupLimit) requireGroupLimits(store)
     const { isShared } = this.#lease
     const pin = message.isPinned === true && isShared ? this.#pinnedPrefix : ''
     const named = { id: message.id ?? pin + this.#newId(), call: given }
@@ -211,11 +219,16 @@ export class Outbox<
     const fromMs = Math.max(nowMs, notBeforeMs)
     const route = this.#completer.routeOf({ id, application, failures: [] }, call, 0)
     const claimer = this.#poller.claimer(application)
-    if (call.deliveriesMax === 1 || call.crashesMax === 0) claimer.forbidPrefetch(route)
+    const isFragile = call.deliveriesMax === 1 || call.crashesMax === 0
+    if (isFragile) claimer.forbidPrefetch(route)
     const isReady = fromMs === nowMs && transaction === undefined
     const isUrgent = isShared && message.isAwaited === true
-    const mayStart = isReady && orderingKey === undefined && (this.#poller.hasPolled || isUrgent)
+    const isFree = orderingKey === undefined && groupLimit === undefined
+    const mayStart = isReady && isFree && (this.#poller.hasPolled || isUrgent)
     const claim = mayStart ? claimer.tryClaimNew(route, payload.length, isUrgent) : null
+    // A sender that exits right after the call must not cost a job its only attempt.
+    const mayOffer = mayStart && claim === null && !isFragile && store.queues.takesClaimOffers
+    const offer = mayOffer ? claimer.offerClaim(route, payload) : undefined
     const dueMs = fromMs === nowMs ? 0 : fromMs
     const stored = {
       id,
@@ -230,7 +243,7 @@ export class Outbox<
       placement:
         message.isOrderedWhenDue && dueMs > 0
           ? { route: 'unrouted', priority, isRunning: false }
-          : { route, priority, orderingKey, isRunning: claim !== null },
+          : { route, priority, orderingKey, groupLimit, isRunning: claim !== null },
       failures: [],
       position: 0,
     }
@@ -240,16 +253,20 @@ export class Outbox<
     const { shortClaims } = claimer
     try {
       if (ownId !== undefined) id = await appendWithOwnId(store, stored, ownId, transaction)
-      else stored.position = await this.#rows.append(stored, transaction as SqlClient | undefined)
+      else {
+        const offered = offer ? { ...stored, claimOffer: offer } : stored
+        stored.position = await this.#rows.append(offered, transaction as SqlClient | undefined)
+      }
     } catch (error) {
       this.#state.recordError(error)
       if (claim !== null) claimer.stored(stored, claim, false)
+      offer?.end(stored)
       throw error
     }
     if (ownId?.status !== 'kept') this.#state.counters.accepted += 1
     this.#state.writeSucceeded()
     if (claim !== null) claimer.stored(stored, claim, true)
-    else if (!isCounted || claimer.shortClaims !== shortClaims) {
+    else if (!offer?.end(stored) && (!isCounted || claimer.shortClaims !== shortClaims)) {
       const placed = (isUncommitted = false): void =>
         this.#poller.placed({ application, route }, dueMs, priority, isUncommitted)
       if (transaction === undefined) placed()

@@ -17,8 +17,9 @@ import type { QueryContext } from '../queries/query-context.ts'
 import { answerQuery } from '../queries/query-table.ts'
 import type { FoundStore } from '../queries/store-finder.ts'
 import type { TransactionBinder } from '../records/bind-transaction.ts'
+import { groupLimitOf } from '../records/group-limit.ts'
 import { resultBytesMaxOf } from '../records/job-results.ts'
-import { checkTransaction } from '../store/features.ts'
+import { checkTransaction, requireGroupLimits } from '../store/features.ts'
 import { JobWaiters } from '../waiters/job-waiters.ts'
 import { formatRoute } from '../workers/worker-route.ts'
 import { clientStore } from './client-store.ts'
@@ -78,6 +79,8 @@ export function clientJobs(dependencies: ClientJobsDependencies): ClientJobs {
     const { id, call } = withOwnId(application, `${newBootId(random)}.1`, given.call)
     const { priority = 0, orderingKey, notBeforeMs = 0, features } = call
     const route = hasTarget ? 'unrouted' : formatRoute(features ? { upgraded: true } : {})
+    const groupLimit = groupLimitOf(call)
+    if (groupLimit) requireGroupLimits(store)
     const job = {
       id,
       application,
@@ -87,7 +90,7 @@ export function clientJobs(dependencies: ClientJobsDependencies): ClientJobs {
       acceptedMs: nowMs,
       dueMs: notBeforeMs > nowMs ? notBeforeMs : 0,
       expiresMs: Math.max(nowMs, notBeforeMs) + given.expiresInMs,
-      placement: { route, priority, orderingKey, isRunning: false },
+      placement: { route, priority, orderingKey, groupLimit, isRunning: false },
     }
     if (ownId !== undefined) return await appendWithOwnId(store, job, ownId, transaction)
     await store.append(job, transaction as SqlClient | undefined)

@@ -163,6 +163,8 @@ export class NodeStore<Call extends JobCall, Letter extends DeadLetterSummary> {
     for (const option of ['handlerTimeoutMs', 'crashesMax'] as const)
       if (!store.has.queues && message.call[option] !== undefined)
         return Promise.reject(noQueuesError(option))
+    if (!store.has.records && message.call.deadLettersKeptMs !== undefined)
+      return Promise.reject(store.missing('records', 'deadLettersKeptMs', true))
     return outbox.enqueue(this.#signed(store.queues.sharedId ? this.#inKeyOrder(message) : message))
   }
 

@@ -25,6 +25,10 @@ const stopMarkMs = 3_600_000
 
 type Find = () => Promise<readonly StoredJob[]>
 
+function isRunNow({ verb, dueMs = null }: JobChange): boolean {
+  return verb.startsWith('reschedule') && dueMs === null
+}
+
 export async function changeByMessageId(
   change: JobChange,
   context: QueryContext,
@@ -40,13 +44,12 @@ export async function changeByAddress(
   approval: Approval,
 ): Promise<boolean | null> {
   const find: Find = () => pendingJobs(change, context)
-  const isRunNow = change.verb === 'reschedule' && (change.dueMs ?? null) === null
   for (let round = 0; round < changeRoundsMax; round++) {
     const pending = await find()
     if (pending.length === 0) return null
     // An id's earlier job has started, so only its replacement is changed. To run that now, both must be due.
     const answers: unknown[] = []
-    for (const job of isRunNow ? pending : pending.slice(-1))
+    for (const job of isRunNow(change) ? pending : pending.slice(-1))
       answers.push(
         await changeRow(job, change, context, approval, job === pending.at(-1) ? find : undefined),
       )
@@ -100,11 +103,19 @@ async function changeRow(
   const job = shownJob(row, context)
   authorizeJob(job, context)
   approval.authorize(`${verb} ${row.id}`)
-  if ((await locateInDoubt(row, verb, context)) !== 'gone') return false
+  const isInDoubt = (await locateInDoubt(row, verb, context)) !== 'gone'
+  if (isInDoubt && !isRunNow(change)) return false
   await approval.audit(row.id)
   if (job.state === 'dead') return false
   const atMs = verb === 'cancel' ? null : Math.max(1, context.nowMs, Math.ceil(change.dueMs ?? 0))
-  return await changeJob(row as StoredJob, atMs, context, find)
+  const isChanged = !isInDoubt && (await changeJob(row as StoredJob, atMs, context, find))
+  if (isChanged !== false || !isRunNow(change)) return isChanged
+  // The running attempt may already have looked for what the caller has done, so it must not go to sleep.
+  await context.store.queues.markWoken(row.id, context.transaction)
+  // It may have done so before the mark.
+  const [latest] = await byMessageId(row.id, context)
+  if (latest?.state !== 'delayed' && latest?.state !== 'retrying') return false
+  return (await changeJobs([latest], atMs as number, context)).length > 0
 }
 
 /**

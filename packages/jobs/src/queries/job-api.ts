@@ -178,7 +178,7 @@ export interface JobLookups {
     options?: InTransaction,
   ): Promise<boolean>
   reschedule(messageId: string, notBefore: Date): Promise<boolean>
-  /** Ends a job's delay or backoff. Resolves like `cancel`. */
+  /** Ends a job's delay or backoff. Resolves like `cancel`. If the job is running, that attempt's `postpone` is due at once. */
   runNow(method: QueuedMethod, id: string, options?: InTransaction): Promise<boolean>
   runNow(messageId: string): Promise<boolean>
   /** Creates or changes a schedule that enqueues a job at each tick. Setting it again never adds or skips a tick. */

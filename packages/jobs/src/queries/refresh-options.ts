@@ -4,8 +4,10 @@ import { asciiJson, type ScheduleRow } from '@nodosum/kernel/internal'
 import { attemptsLeft } from '../engine/retry-policy.ts'
 import { type JobOptions, jobOptions } from '../job-options.ts'
 import { isRecord, parseRecord } from '../json-checks.ts'
+import { groupLimitOf } from '../records/group-limit.ts'
 import type { JobFeatures } from '../records/job-status.ts'
 import { type JobTemplate, scheduleKeyOf } from '../records/stored-schedule.ts'
+import { requireGroupLimits } from '../store/features.ts'
 import type { CompleteSharedJobs } from '../store/job-store.ts'
 import { type Approval, authorizeJob } from './job-access.ts'
 import type { QueryContext } from './query-context.ts'
@@ -50,12 +52,15 @@ export async function refreshJob(
   const deliveriesMax = Math.max(Number(call.deliveriesMax), used + 1)
   const envelope = asciiJson(JSON.stringify({ ...call, deliveriesMax }))
   const { id, position } = job
+  const groupLimit = groupLimitOf(call)
+  if (groupLimit) requireGroupLimits(store)
   const isChanged = await store.rewrite({
     id,
     position,
     isDead,
     envelope,
     priority: call.priority ?? 0,
+    groupLimit,
   })
   return isChanged ? { ...call, deliveriesMax, expiresInMs } : null
 }

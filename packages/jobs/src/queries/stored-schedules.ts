@@ -5,6 +5,7 @@ import { type CallOptions, checkCallOptions } from '@nodosum/kernel/options'
 import { checkJobOptions } from '../bullmq-options.ts'
 import { invalid } from '../job-errors.ts'
 import { integer, transactionOptions } from '../job-options.ts'
+import { groupLimitOf } from '../records/group-limit.ts'
 import { ownIdOption } from '../records/job-ids.ts'
 import type { ShownEnvelope } from '../records/job-status.ts'
 import { decodeValue } from '../records/job-values.ts'
@@ -19,7 +20,7 @@ import {
 import { parseTiming, timingOptions } from '../schedules/definition.ts'
 import { ticksFrom, ticksOf } from '../schedules/timing.ts'
 import { timingWarning } from '../schedules/timing-warning.ts'
-import { checkTransaction, requireShared } from '../store/features.ts'
+import { checkTransaction, requireGroupLimits, requireShared } from '../store/features.ts'
 import type { CompleteSharedJobs } from '../store/job-store.ts'
 import { formatRoute } from '../workers/worker-route.ts'
 import { authorizeJob, authorizeSend, denialOf, writeAudit } from './job-access.ts'
@@ -99,10 +100,10 @@ export class StoredSchedules {
     checkJobOptions(call, options ?? null, setOptions)
     const { id, group, headers, orderingKey, transaction, ...given } = options
     const { of } = addressOf(call, method, id)
-    const value = asciiJson(
-      JSON.stringify(await template(call, method, payload, { group, headers, orderingKey })),
-    )
+    const job = await template(call, method, payload, { group, headers, orderingKey })
+    const value = asciiJson(JSON.stringify(job))
     const { key, shared, context } = await this.#open(call, { id, of }, { transaction })
+    if (groupLimitOf(context.parseEnvelope(job.envelope) ?? {})) requireGroupLimits(context.store)
     const timing = parseTiming(given, context.nowMs, call)
     // The id is left out of the log, because it may name a customer.
     const name = `${of.application}.${of.method}`

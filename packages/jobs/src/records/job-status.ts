@@ -95,6 +95,7 @@ export interface ShownEnvelope {
   readonly deliveriesMax: number
   readonly features?: JobFeatures | undefined
   readonly group?: string | undefined
+  readonly groupConcurrencyMax?: number | undefined
 }
 
 /** Apart from `jobOf`, because the admin API of earlier releases would not redact them. */

@@ -2,6 +2,7 @@
 import type { MessageToStore } from '@nodosum/kernel'
 import type { RunEnd, ScheduleRow } from '@nodosum/kernel/internal'
 import type { JobStore } from '../store/job-store.ts'
+import { groupLimitOf } from './group-limit.ts'
 import type { JobFeatures, ShownEnvelope } from './job-status.ts'
 import { bytesOf } from './job-values.ts'
 
@@ -24,10 +25,11 @@ export function withSchedule<Call extends ShownEnvelope>(
 
 export function jobFromTemplate(
   template: JobTemplate,
-  { priority = 0, orderingKey }: ShownEnvelope & { readonly orderingKey?: string | undefined },
+  call: ShownEnvelope & { readonly orderingKey?: string | undefined },
   { route, ...job }: JobNames & { readonly envelope: string; readonly route: string },
   nowMs: number,
 ): MessageToStore {
+  const { priority = 0, orderingKey } = call
   return {
     ...job,
     payload: bytesOf(template.payload),
@@ -35,7 +37,7 @@ export function jobFromTemplate(
     expiresMs: nowMs + template.expiresInMs,
     dueMs: 0,
     attempts: 0,
-    placement: { route, priority, orderingKey, isRunning: false },
+    placement: { route, priority, orderingKey, groupLimit: groupLimitOf(call), isRunning: false },
   }
 }
 

@@ -80,6 +80,10 @@ function completeQueues(queues: JobQueues | undefined): JobStore['queues'] {
   return {
     sharedId: queues?.sharedId ?? null,
     supportsOrdering: queues !== undefined && queues.supportsOrdering !== false,
+    get supportsGroupLimits() {
+      return queues?.supportsGroupLimits
+    },
+    takesClaimOffers: queues?.takesClaimOffers === true,
     get scannedBytes() {
       return queues?.scannedBytes ?? 0
     },
@@ -91,6 +95,7 @@ function completeQueues(queues: JobQueues | undefined): JobStore['queues'] {
       poll: unavailable,
       cancel: unavailable,
       reschedule: unavailable,
+      markWoken: done,
       count: none,
       adoptCount: nothing,
       renew: none,

@@ -41,6 +41,17 @@ export function checkPlacement(store: JobStore, priority: number, orderingKey?: 
     )
 }
 
+export function requireGroupLimits(store: JobStore): void {
+  const { supportsGroupLimits } = store.queues
+  if (supportsGroupLimits === undefined) throw noSharedStoreError('groupConcurrencyMax')
+  if (supportsGroupLimits) return
+  // A job client has no polls, so only this makes it notice that the migration has been applied.
+  store.maintain()
+  throw invalid(
+    'groupConcurrencyMax requires migration 10 of the PostgreSQL schema: run postgres/schema.sql as the owner of the schema',
+  )
+}
+
 export function noQueuesError(call: string): Error {
   return invalid(
     `${call} requires a store with queues; this one is a custom store, or was not migrated`,

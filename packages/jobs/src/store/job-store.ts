@@ -52,8 +52,8 @@ export interface JobStore extends Complete<Omit<MessageStore, Replaced | Explain
   /** Whether other nodes claim from it too. */
   readonly isShared: boolean
   readonly has: StoreFeatures
-  readonly queues: Complete<Omit<JobQueues, 'poolWaitMsBehind'>> &
-    Pick<JobQueues, 'poolWaitMsBehind'>
+  readonly queues: Complete<Omit<JobQueues, 'poolWaitMsBehind' | 'supportsGroupLimits'>> &
+    Pick<JobQueues, 'poolWaitMsBehind' | 'supportsGroupLimits'>
   readonly records: CompleteRecords
   readonly shared: CompleteSharedJobs
   /** Resolves with null if the store cannot tell. */

@@ -87,6 +87,7 @@ async function claiming(given: Partial<World> = {}) {
     ...{ store, scheduler, state, queues, nowMs, dispatch, workers: { open } },
     options: { ...defaults, deliveringMax: world.deliveringMax },
     lease: new Lease(store, scheduler, nowMs, state.reportError),
+    self: 'worker-1',
     onlyEnqueues: () => world.onlyEnqueues,
   }
   const claimer: Claimer = new Claimer('mail', dependencies, () =>

@@ -1,5 +1,6 @@
 /** The part of a message store that keeps one queue per application and route. */
 import type { HealthProblem } from './health.ts'
+import type { DatabaseClient } from './sql-client.ts'
 
 /**
  * Identifies a queue. A route stands for the workers that may run its jobs, and is opaque to the store, except
@@ -17,6 +18,8 @@ export interface Placement {
   readonly priority: number
   /** Of the jobs of one application with this key, only the oldest can be claimed. */
   readonly orderingKey?: string | undefined
+  /** The job starts only while fewer than `max` jobs of its application with this `key` are running. @internal */
+  readonly groupLimit?: { readonly key: string; readonly max: number } | undefined
   /** Whether a worker may be running the job. */
   readonly isRunning: boolean
 }
@@ -38,6 +41,10 @@ export interface JobQueues {
   /** The same for all nodes that share the store. Null if only one process uses it. */
   readonly sharedId: string | null
   readonly supportsOrdering: boolean
+  /** Whether claims obey `Placement.groupLimit`. False while only a migration is missing. @internal */
+  readonly supportsGroupLimits?: boolean | undefined
+  /** Whether `append` uses `MessageToStore.claimOffer`. @internal */
+  readonly takesClaimOffers?: boolean | undefined
   /** What the last count had to read, including the rows of finished jobs that await vacuum. @internal */
   readonly scannedBytes?: number
   /** Updates the store's figures from a count, which another node may have made. @internal */
@@ -84,12 +91,14 @@ export interface JobQueues {
   ): Promise<readonly { readonly cluster: string; readonly count: number }[]>
   /** Reports what keeps the database from reclaiming the rows of finished jobs. `nowMs` is on a monotonic clock. */
   checkVacuum?(nowMs: number): Promise<HealthProblem | null>
-  /** Sets the listener for jobs that this process makes ready because their ordering key is free. @internal */
+  /** Sets the listener for jobs that this process makes ready because their ordering key or group has room. @internal */
   watchKeys?(onReady: (job: QueueName & { readonly priority: number }) => void): void
-  /** Makes the first job of each ordering key ready if its wake-up was lost. */
+  /** Makes the first job of each ordering key or group ready if its wake-up was lost. */
   recoverKeys?(nowMs: number): Promise<void>
   /** Deletes a job. Resolves with false if it is running, dead or unknown. */
   cancel(id: string): Promise<boolean>
   /** Sets a job's due time, and defers its expiry as much. Resolves like `cancel`. */
   reschedule(id: string, dueMs: number): Promise<boolean>
+  /** Marks a job until its next attempt is claimed. See `wokenMs` of a settlement. @internal */
+  markWoken?(id: string, transaction?: DatabaseClient): Promise<void>
 }

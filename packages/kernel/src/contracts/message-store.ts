@@ -31,6 +31,8 @@ interface Claim {
    * attempt that was taken back leaves its number to the next one.
    */
   readonly isLost?: true | undefined
+  /** Set if the job has a `groupKey`. The store then wakes the next job of that group. @internal */
+  readonly group?: { readonly application: string; readonly key: string } | undefined
 }
 
 /**
@@ -58,6 +60,8 @@ export type Settlement = {
       readonly givesWay?: boolean | undefined
       /** When it is due, the job goes behind those that are ready then. A custom store may ignore it. */
       readonly goesBehind?: boolean | undefined
+      /** Replaces `dueMs`, and cancels `deferredMs`, if `JobQueues.markWoken` has marked the job. @internal */
+      readonly wokenMs?: number | undefined
       /** Replaces the envelope. A custom store may ignore it. */
       readonly envelope?: string | undefined
       readonly attempts: number
@@ -68,6 +72,8 @@ export type Settlement = {
       readonly kind: 'dead'
       /** Replaces the envelope. A custom store may ignore it. */
       readonly envelope?: string | undefined
+      /** Deletes the message instead. @internal */
+      readonly isDiscarded?: boolean | undefined
       readonly diedMs: number
       readonly reason: string
       readonly failures: readonly FailedDelivery[]
@@ -286,6 +292,8 @@ export interface MessageStore {
     readonly isDead: boolean
     readonly envelope: string
     readonly priority: number
+    /** @internal */
+    readonly groupLimit?: Placement['groupLimit']
   }): Promise<boolean>
   /** Permanently deletes the matching dead letters and resolves with the count. */
   purge(filter: DeadLetterFilter): Promise<number>

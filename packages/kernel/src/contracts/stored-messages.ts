@@ -25,6 +25,15 @@ export interface MessageToStore {
   readonly placement?: Placement | undefined
   /** With `placement`: the failed attempts on the node that handed the message off. */
   readonly failures?: readonly FailedDelivery[] | undefined
+  /** Lets a shared store insert a ready job as claimed by its sender, unless it would overtake another. @internal */
+  readonly claimOffer?:
+    | {
+        /** Call at most once, just before the write. Returns null if the sender has no free slot. */
+        take(): { readonly nowMs: number; readonly untilMs: number; readonly worker: string } | null
+        /** Call before `append` resolves, if the job has been stored as claimed. */
+        confirm(): void
+      }
+    | undefined
 }
 
 /** A failed delivery attempt. */
@@ -60,6 +69,8 @@ export interface StoredMessage extends MessageToStore {
   readonly runAtMs?: number | undefined
   /** In a store with `queues`: its place in its queue, if it has gone behind later messages. @internal */
   readonly turn?: number | undefined
+  /** In a claim: the key of its `Placement.groupLimit`. @internal */
+  readonly groupKey?: string | undefined
 }
 
 /** A pending message without its payload. */

@@ -20,7 +20,7 @@ export interface EnqueueOptions
   readonly id?: string | undefined
   /** With `id`: replaces a job that is not running, and runs after one that is. Default: the first job is kept. */
   readonly replace?: boolean | undefined
-  /** A name of up to 200 bytes, such as a tenant, by which `node.jobs` filters. It does not affect the order of jobs. */
+  /** A name of up to 200 bytes, such as a tenant, by which `node.jobs` filters. Only with `groupConcurrencyMax` does it affect when jobs run. */
   readonly group?: string | undefined
   /** Maximum number of attempts, 1 to 100. */
   readonly attempts?: number | undefined

@@ -5,6 +5,7 @@ import type { EncodedPayload } from '@nodosum/kernel/codec'
 import type { JobTerms } from '@nodosum/kernel/internal'
 import type { SendOptions } from '../base/call-options.ts'
 import { copiedTarget, copyOf } from '../base/copied-options.ts'
+import { invalid } from '../base/failure.ts'
 import type { DurableMessage, JobTicket, StoredCall } from '../base/stored-call.ts'
 import { type Target, targetWithKey } from '../base/target.ts'
 import { ownOptionsOf } from '../contracts/declared-guarantee.ts'
@@ -66,6 +67,9 @@ export function durableMessage(
 ): DurableMessage & { readonly expiresInMs: number } {
   const { idempotencyKey } = options
   const to = idempotencyKey === undefined ? given : targetWithKey(given, idempotencyKey)
+  const [group, ownOptions] = [options.ticket?.group, options.ownOptions ?? ownOptionsOf(options)]
+  if (group === undefined && ownOptions.includes('groupConcurrencyMax'))
+    throw invalid('groupConcurrencyMax requires a group: node.enqueue(method, payload, { group })')
   const call: StoredCall = {
     to: copiedTarget(to),
     isOwnerImplied: to !== given || undefined,
@@ -86,8 +90,10 @@ export function durableMessage(
     handlerTimeoutMs: options.handlerTimeoutMs,
     priority: options.priority,
     orderingKey: options.orderingKey,
-    ownOptions: method === null ? undefined : (options.ownOptions ?? ownOptionsOf(options)),
-    group: options.ticket?.group,
+    ownOptions: method === null ? undefined : ownOptions,
+    group,
+    groupConcurrencyMax: options.groupConcurrencyMax,
+    deadLettersKeptMs: options.deadLettersKeptMs,
     features: options.ticket?.features,
   }
   return {

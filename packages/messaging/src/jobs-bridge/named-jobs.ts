@@ -6,6 +6,8 @@ import { callHandler, type MessageContext } from '../contracts/handler-context.t
 import { AttemptContext } from './job-contexts.ts'
 import type { JobLane } from './job-envelope.ts'
 
+const unsupported = ['priority', 'crashesMax', 'groupConcurrencyMax', 'deadLettersKeptMs']
+
 /** Jobs whose ids a layer above chooses. The store does not deduplicate them. */
 export interface NamedJobs {
   /** @throws `CONFIG_INVALID` unless each option is a valid retry option or is accepted by `others` */
@@ -30,9 +32,7 @@ export function namedJobs(
 ): NamedJobs {
   return {
     checkOptions: (call, options, others) => {
-      const retryOptions = [...jobOptions].filter(
-        ([name]) => name !== 'priority' && name !== 'crashesMax',
-      )
+      const retryOptions = [...jobOptions].filter(([name]) => !unsupported.includes(name))
       checkCallOptions(call, options, new Map([...others, ...retryOptions]))
       checkBackoff(call, options as JobOptions)
     },

@@ -39,7 +39,8 @@ export function parseStoredCall(envelope: string): StoredCall | null {
       call.group,
     ) &&
     isAbsentOr(isNumber, notBeforeMs, redeliveryMinMs, redeliveryMaxMs, handlerTimeoutMs) &&
-    isAbsentOr(Number.isSafeInteger, call.priority, call.crashesMax) &&
+    isAbsentOr(Number.isSafeInteger, call.priority, call.crashesMax, call.groupConcurrencyMax) &&
+    isAbsentOr(isNumber, call.deadLettersKeptMs) &&
     isAbsentOr(isTextMap, call.headers) &&
     isAbsentOr(isFeatures, call.features) &&
     isAbsentOr(isSender, call.sender)

@@ -10,6 +10,9 @@ export interface Row extends StoredMessage {
   readonly isClaimed: boolean
   /** Only in a shared store. */
   readonly attempt?: Pick<StoredJob, 'worker' | 'startedMs'> | undefined
+  readonly isWoken?: boolean | undefined
+  /** When a poll last found it held back by its group's limit. */
+  readonly blockedMs?: number | undefined
 }
 
 export const unrouted: Placement = { route: 'unrouted', priority: 0, isRunning: false }
@@ -27,6 +30,27 @@ export function placed(
 
 /** Returns the rows that can be claimed, in the order of claiming. */
 export function readyRows(rows: ReadonlyMap<number, Row>): Row[] {
+  const ready = dueRows(rows)
+  if (!ready.some(({ queue }) => queue.groupLimit)) return ready
+  const groupOf = ({ application, queue }: Row): string => `${application} ${queue.groupLimit?.key}`
+  const running = Map.groupBy(
+    [...rows.values()].filter(({ death, queue }) => death === null && queue.isRunning),
+    groupOf,
+  )
+  // A claim takes the jobs of one route, and a route that is paused must not use up the group's share.
+  const ahead = new Map<string, number>()
+  return ready.filter((row) => {
+    const { groupLimit, isRunning, route } = row.queue
+    if (groupLimit === undefined || isRunning || route === 'unrouted') return true
+    const name = `${groupOf(row)} ${route}`
+    const rank = (ahead.get(name) ?? 0) + 1
+    ahead.set(name, rank)
+    return rank + (running.get(groupOf(row))?.length ?? 0) <= groupLimit.max
+  })
+}
+
+/** Returns the rows that wait for nothing but their group's limit or a worker. */
+function dueRows(rows: ReadonlyMap<number, Row>): Row[] {
   const keyOf = ({ application, queue }: Row): string => `${application} ${queue.orderingKey}`
   const pending = [...rows.values()].filter(({ death }) => death === null)
   const busyKeys = new Set(pending.filter(({ queue }) => queue.isRunning).map(keyOf))
@@ -103,7 +127,11 @@ export function memoryQueues(
           queue: { ...row.queue, route },
         })
       }
-      const queues = Map.groupBy(readyRows(rows), (row) => `${row.application} ${row.queue.route}`)
+      const claimable = new Set(readyRows(rows))
+      for (const row of pending())
+        if (row.queue.groupLimit && row.dueMs === 0 && !claimable.has(row))
+          rows.set(row.position, { ...row, blockedMs: nowMs })
+      const queues = Map.groupBy(claimable, (row) => `${row.application} ${row.queue.route}`)
       const ready = [...queues.values()].map((all) => {
         const { application, queue } = all[0] as Row
         return {
@@ -125,13 +153,17 @@ export function memoryQueues(
           const { state, runAtMs } = jobOf(row, nowMs)
           counts[state] += 1
           if (state !== 'waiting' || isDormant?.(row.queue.route)) continue
-          oldestDueMs = Math.min(oldestDueMs ?? runAtMs, runAtMs)
+          oldestDueMs = Math.min(oldestDueMs ?? Infinity, Math.max(runAtMs, row.blockedMs ?? 0))
           if (hasDefaultExpiry(row)) expiryMs = Math.min(expiryMs, row.expiresMs)
         }
         return withExpiry({ application, ...counts, oldestDueMs }, expiryMs, nowMs)
       })
     },
     cancel: async (id) => rows.delete(find(id)?.position ?? 0),
+    markWoken: async (id) => {
+      for (const row of pending())
+        if (row.id === id) rows.set(row.position, { ...row, isWoken: true })
+    },
     reschedule: async (id, dueMs) => {
       const row = find(id)
       if (row === undefined) return false

@@ -211,6 +211,7 @@ export function sharedQueues(queues: JobQueues, tables: () => MemoryTables): Job
   return {
     ...queues,
     sharedId: '00000000',
+    supportsGroupLimits: true,
     poll: async (nowMs) => {
       const { pauses, schedules } = tables()
       const [next] = [...schedules.values()].sort((one, other) => one.dueMs - other.dueMs)

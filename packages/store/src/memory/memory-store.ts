@@ -7,6 +7,7 @@ import {
   type StoredMessage,
   type StoreSource,
 } from '@nodosum/kernel'
+import { delayOf } from '../message-rows.ts'
 import {
   deadLetterOf,
   jobOf,
@@ -172,6 +173,7 @@ function memoryDatabase(
             dueMs: untilMs,
             attempts: row.attempts + Number(isAttempt),
             isClaimed: true,
+            isWoken: row.isWoken && !isAttempt,
             ...(isShared && isAttempt && { attempt: { worker, startedMs: nowMs } }),
           }
           if (queue && isAttempt) next.queue = { ...row.queue, isRunning: true }
@@ -181,9 +183,12 @@ function memoryDatabase(
             queue: _queue,
             isClaimed: _isClaimed,
             attempt: _attempt,
+            isWoken: _isWoken,
+            blockedMs: _blockedMs,
             ...message
           } = next
-          claimed.push(message)
+          const groupKey = row.queue.groupLimit?.key
+          claimed.push(groupKey === undefined ? message : { ...message, groupKey })
         }
         return claimed
       },
@@ -193,6 +198,7 @@ function memoryDatabase(
           if (settlement.kind === 'delivered') return null
           const { failures, envelope = row.envelope } = settlement
           if (settlement.kind === 'dead') {
+            if (settlement.isDiscarded) return null
             return {
               ...row,
               envelope,
@@ -200,7 +206,8 @@ function memoryDatabase(
               death: { diedMs: settlement.diedMs, reason: settlement.reason },
             }
           }
-          const { dueMs, attempts, placement, deferredMs = 0 } = settlement
+          const { attempts, placement } = settlement
+          const { dueMs, deferredMs = 0 } = delayOf(settlement, row.isWoken)
           const expiresMs = row.expiresMs + deferredMs
           return {
             ...row,
@@ -231,12 +238,12 @@ function memoryDatabase(
           death: null,
           ...placed(unrouted, unrouted, dueMs),
         })),
-      rewrite: async ({ position, isDead, envelope, priority }) =>
+      rewrite: async ({ position, isDead, envelope, priority, groupLimit }) =>
         (isDead || !messages.get(position)?.queue.isRunning) &&
         change(position, isDead, (row) => ({
           ...row,
           envelope,
-          queue: { ...row.queue, priority },
+          queue: { ...row.queue, priority, groupLimit },
         })),
       purge: async (filter) => {
         const gone = dead(filter)

@@ -1,6 +1,41 @@
 import { deleteAcked, inIndexOrder, placeIn, ready, type SchemaFeatures } from './postgres-sql.ts'
 
 /**
+ * Reads the first ready jobs of the queue that `$1` to `$3` name. The condition on `scan` is always true, but makes the
+ * server expect one scan instead of 100, which would turn on JIT compilation beside a large backlog.
+ */
+function firstJobs(
+  schema: string,
+  features: SchemaFeatures,
+  scans: string,
+  limit: string,
+  locking = '',
+): string {
+  const place = placeIn(features)
+  return `SELECT job.* FROM jsonb_array_elements(${scans}::text::jsonb) AS scan, LATERAL (
+      SELECT position, octet_length(payload) AS bytes FROM ${schema}.messages, ${inIndexOrder}
+      WHERE ${ready} AND application = $2 AND route = $3
+        AND priority BETWEEN (scan->1)::int AND (scan->0)::int AND ${place} >= (scan->2)::bigint
+      ORDER BY priority DESC, ${place} ${limit} ${locking}) AS job
+    WHERE scan || '[]' = scan ${limit}`
+}
+
+/**
+ * Inserts one job as claimed, or as ready if it would overtake another (benchmark `postgres-sparse-jobs`).
+ *
+ * `$1` to `$3`: the cluster, application and route. `$4`: the scans of `QueueCursor`, down to the job's priority.
+ * `$5` to `$10`: the job. `$11`: the end of the lease. `$12`: the column `claimed`.
+ */
+export function insertClaimedSql(schema: string, features: SchemaFeatures): string {
+  return `INSERT INTO ${schema}.messages (cluster, application, route, id, envelope, payload, accepted_ms, expires_ms,
+      priority, due_ms, attempts, running, claimed)
+    SELECT $1::text, $2::text, $3::text, $5::text, $6::text, $7::bytea, $8::bigint, $9::bigint,
+      $10::int, $11::bigint * starts::int, starts::int, starts, CASE WHEN starts THEN $12::text END
+    FROM (SELECT count(*) = 0 AS starts FROM (${firstJobs(schema, features, '$4', 'LIMIT 1')}) AS ahead) AS queue
+    RETURNING position, attempts`
+}
+
+/**
  * Claims the first jobs of a queue, and deletes finished ones.
  *
  * `$1` to `$3`: the cluster, application and route. `$4`, `$5`: the most jobs and bytes. `$6`: the end of the lease.
@@ -9,18 +44,12 @@ import { deleteAcked, inIndexOrder, placeIn, ready, type SchemaFeatures } from '
  * A job behind another of its ordering key never counts as running, so that it can always be replaced or cancelled.
  */
 export function claimSql(schema: string, features: SchemaFeatures): string {
-  const [{ hasWorkers, hasTurns }, place] = [features, placeIn(features)]
+  const { hasWorkers, hasTurns, hasGroups } = features
   const messages = `${schema}.messages`
   const lastClaim = `, CASE WHEN NOT starts THEN job.claimed
     ELSE concat(job.attempts + 1, $11::text, CASE WHEN job.claimed = 'failed' THEN ' (failed)' END) END`
-  // The subqueries hide the limit, so that the server keeps one plan. The condition on `scan` is always true, but makes
-  // it expect one scan instead of 100, which would turn on JIT compilation beside a large backlog.
-  return `WITH oldest AS (SELECT job.* FROM jsonb_array_elements($8::text::jsonb) AS scan, LATERAL (
-        SELECT position, octet_length(payload) AS bytes FROM ${messages}, ${inIndexOrder}
-        WHERE ${ready} AND application = $2 AND route = $3
-          AND priority BETWEEN (scan->1)::int AND (scan->0)::int AND ${place} >= (scan->2)::bigint
-        ORDER BY priority DESC, ${place} LIMIT (SELECT $4::bigint) FOR UPDATE SKIP LOCKED) AS job
-      WHERE scan || '[]' = scan LIMIT (SELECT $4::bigint)),
+  // The subqueries hide the limit, so that the server keeps one plan.
+  return `WITH oldest AS (${firstJobs(schema, features, '$8', 'LIMIT (SELECT $4::bigint)', 'FOR UPDATE SKIP LOCKED')}),
     taken AS (UPDATE ${messages} AS job SET due_ms = $6, (attempts, running, parked ${hasWorkers ? ', claimed' : ''}) = (
         SELECT job.attempts + starts::int, job.running OR starts, $7::int > 0 AND NOT starts ${hasWorkers ? lastClaim : ''}
         FROM (SELECT $7::int > 0 AND (job.ordering_key IS NULL OR job.position <= (
@@ -32,7 +61,7 @@ export function claimSql(schema: string, features: SchemaFeatures): string {
         WHERE total = bytes OR total <= $5))
       RETURNING position, id, envelope, payload, accepted_ms, expires_ms, attempts, failures, run_at_ms, ordering_key, priority,
         CASE WHEN parked THEN 'parked' ${hasWorkers ? "WHEN claimed LIKE '% (failed)' THEN 'failed'" : ''} END AS mark
-        ${hasTurns ? ', turn' : ''}),
+        ${hasTurns ? ', turn' : ''} ${hasGroups ? ', group_key' : ''}),
     gone AS (${deleteAcked(schema, '$9', '$10')} AND due_ms <> 0 AND ordering_key IS NULL RETURNING position)
     SELECT * FROM taken
       FULL JOIN (SELECT string_agg(position::text, ',') AS acked FROM gone HAVING count(*) > 0) AS acks ON false`

@@ -7,7 +7,8 @@ const retryForMs = 600_000
 
 /** A claim as it was written. */
 export interface LateClaim {
-  readonly position: number
+  /** Unknown if the response to an insert was lost. */
+  readonly position?: number
   readonly id: string
   readonly attempts: number
   readonly untilMs: number

@@ -4,6 +4,7 @@ import type { DatabaseClient } from '@nodosum/kernel'
 import {
   deadLetterIndex,
   dropInvalidIndexSql,
+  groupIndex,
   type OnlineIndex,
   turnIndex,
   unlistedIndex,
@@ -87,7 +88,7 @@ async function missingIndexes(
   connection: PostgresConnection,
   schema: string,
 ): Promise<OnlineIndex[]> {
-  const all = [deadLetterIndex, unlistedIndex, turnIndex]
+  const all = [deadLetterIndex, unlistedIndex, turnIndex, groupIndex]
   const checks = all.map(
     ({ name, isMissingSql }) => `SELECT '${name}' AS name WHERE ${isMissingSql}`,
   )

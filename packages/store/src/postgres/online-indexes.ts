@@ -48,6 +48,28 @@ export const turnIndex: OnlineIndex = {
     AND ${lacksSql('messages', '(%GREATEST(%turn)) WHERE %')}`,
 }
 
+export const hasGroupColumnsSql: string = `EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass('nodosum.messages') AND attname = 'blocked_until_ms')`
+
+export const isBlockedSql = 'due_ms = blocked_until_ms'
+
+export const groupStages = { running: 0, ready: 1, blocked: 2 } as const
+
+/** Null for a job that waits for something else than its group. */
+export const groupStageSql: string = `(CASE WHEN running THEN ${groupStages.running} WHEN due_ms = 0 THEN ${groupStages.ready} WHEN ${isBlockedSql} THEN ${groupStages.blocked} END)`
+
+/** The order in which a group's jobs start. A woken job goes to the back of its queue, but keeps this place. */
+export function groupOrderOf(row: string): string {
+  return `(-${row}priority), coalesce(${row}run_at_ms, ${row}accepted_ms), ${row}position`
+}
+
+export const groupIndex: OnlineIndex = {
+  name: 'messages_group_idx',
+  table: 'messages',
+  definition: `(cluster, ${groupStageSql}, application, group_key, route, ${groupOrderOf('')}) WHERE group_key IS NOT NULL`,
+  isMissingSql: `${hasGroupColumnsSql}
+    AND ${lacksSql('messages', '(%blocked_until_ms%) WHERE (group_key IS NOT NULL)')}`,
+}
+
 export function dropInvalidIndexSql({ name, table }: OnlineIndex): string {
   return `  -- An interrupted concurrent build leaves an invalid index.
   IF EXISTS (SELECT FROM pg_index WHERE indexrelid = to_regclass('nodosum.${name}')

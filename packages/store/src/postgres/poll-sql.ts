@@ -1,4 +1,5 @@
 /** The two forms of a poll. `$1` is the cluster, and both look for due times between `$2` and `$3`. */
+import { groupStageSql, groupStages } from './online-indexes.ts'
 import {
   expiring,
   inIndexOrder,
@@ -15,7 +16,7 @@ export const prioritiesMax = 64
 export type PollSql = Readonly<Record<'sweep' | 'step', string>>
 
 export function pollSql(schema: string, features: SchemaFeatures): PollSql {
-  const [{ hasRecords }, place] = [features, placeIn(features)]
+  const [{ hasRecords, hasGroupIndex }, place] = [features, placeIn(features)]
   const messages = `${schema}.messages`
   const isLarge = `pg_relation_size('${messages}') > 2000000`
   const sequence = `pg_get_serial_sequence('${messages}', 'position')`
@@ -27,6 +28,8 @@ export function pollSql(schema: string, features: SchemaFeatures): PollSql {
     (SELECT string_agg(name, ',') FROM (SELECT name FROM ${schema}.job_records, ${inIndexOrder}
       WHERE id = 'paused ' || $1::text ORDER BY name) AS paused) AS pauses,
     (SELECT due_ms FROM ${schema}.schedules, ${inIndexOrder} WHERE cluster = $1 AND due_ms > 0 ORDER BY due_ms LIMIT 1) AS tick`
+  const blocked = `, (SELECT group_key FROM ${messages}, ${inIndexOrder} WHERE cluster = $1 AND group_key IS NOT NULL
+    AND ${groupStageSql} = ${groupStages.blocked} ORDER BY application, group_key LIMIT 1) AS blocked`
   const state = (rows: string, alsoDue: string): string => `soon AS MATERIALIZED (
       SELECT position, due_ms FROM ${messages} WHERE ${dueSoon} ORDER BY due_ms LIMIT 100),
     state AS MATERIALIZED (SELECT
@@ -35,7 +38,7 @@ export function pollSql(schema: string, features: SchemaFeatures): PollSql {
       least((SELECT min(due_ms) FROM soon), ${first('due_ms', "cluster = '' AND due_ms > 0")}, ${alsoDue},
         ${first('expires_ms', `${expiring} AND expires_ms BETWEEN $2::bigint AND $3::bigint`)}) AS due,
       (SELECT string_agg(position::text, ',') FROM soon) AS soon,
-      ${planGenerationSql(messages)} AS plans ${hasRecords ? pausesAndTick : ''})`
+      ${planGenerationSql(messages)} AS plans ${hasRecords ? pausesAndTick : ''} ${hasGroupIndex ? blocked : ''})`
   const head = (after: string, rank = '1'): string => `(
     SELECT application, route, priority, ${place} AS position, id, ${rank} AS rank FROM ${messages}, ${inIndexOrder}
     WHERE ${ready} ${after} ORDER BY application, route, priority DESC, ${place} LIMIT 1)`

@@ -48,7 +48,8 @@ export type JobSql = Readonly<
 const renewalMs = 3_600_000
 
 /** A batch is a JSON array. Message ids are unique across clusters, so records need no cluster column. */
-export function jobSql(schema: string, { hasWorkers }: SchemaFeatures): JobSql {
+export function jobSql(schema: string, features: SchemaFeatures): JobSql {
+  const { hasWorkers } = features
   const [messages, records] = [`${schema}.messages`, `${schema}.job_records`]
   const schedules = `${schema}.schedules`
   const texts = (parameter: string): string =>
@@ -123,8 +124,8 @@ export function jobSql(schema: string, { hasWorkers }: SchemaFeatures): JobSql {
           CASE WHEN status = 'replaced' THEN nullif(current_setting('own_id.replaced', true), '')::jsonb END AS former
         FROM jsonb_array_elements($3::text::jsonb) AS r, LATERAL ${schema}.reserve_job_id(
           $1::text, r->>15, r->>0, (r->16)::boolean, (r->17)::bigint, $4::int > 0) AS status),
-      added AS (${insertRows(schema)} FROM given WHERE status IN ('added', 'replaced') AND (${inherits}) IS NOT TRUE ${inserted}),
-      replaced AS (${insertRows(schema, '(former->0)::bigint')} FROM given WHERE ${inherits} ${inserted}),
+      added AS (${insertRows(schema, features)} FROM given WHERE status IN ('added', 'replaced') AND (${inherits}) IS NOT TRUE ${inserted}),
+      replaced AS (${insertRows(schema, features, '(former->0)::bigint')} FROM given WHERE ${inherits} ${inserted}),
       placed AS (${insertRecord} SELECT id, 'position', position::text, start_ms + ${renewalMs}
         FROM (TABLE added UNION ALL TABLE replaced) AS job
         WHERE current_setting('transaction_isolation') = 'serializable' ON CONFLICT DO NOTHING)
@@ -176,9 +177,9 @@ export function jobSql(schema: string, { hasWorkers }: SchemaFeatures): JobSql {
       advanced AS (UPDATE ${schedules} AS s SET tick_ms = (r->18)::bigint, due_ms = (r->18)::bigint, value = r->>19
         FROM due WHERE cluster = $1 AND s.key = due.key),
       runs AS (${recordRuns(schema, 'r->20', '(r->18)::bigint')}),
-      added AS (${insertRows(schema)} FROM due)
+      added AS (${insertRows(schema, features)} FROM due)
       SELECT count(*) AS count FROM due`,
-    ...scheduleRunSql(schema),
+    ...scheduleRunSql(schema, features),
   }
 }
 

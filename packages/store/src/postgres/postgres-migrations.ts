@@ -7,7 +7,7 @@ import {
   jobObjects,
   type ObjectName,
 } from './name-conflicts.ts'
-import { hasTurnColumnSql, turnIndex } from './online-indexes.ts'
+import { groupIndex, hasGroupColumnsSql, hasTurnColumnSql, turnIndex } from './online-indexes.ts'
 import { PostgresConnection } from './postgres-connection.ts'
 import { sqlStateOf } from './postgres-errors.ts'
 import {
@@ -157,7 +157,9 @@ export async function readFeatures(
         (to_regclass($1::text || '.schedules'), 'tick_ms'), (to_regclass($1::text || '.messages'), 'claimed'))
       AND (attname = 'claimed' OR ${hasJobTablesSql})
     UNION ALL SELECT 'turn' WHERE CASE WHEN ${hasTurnsSql.replaceAll('nodosum', schema)}
-      THEN has_sequence_privilege(pg_get_serial_sequence($1::text || '.messages', 'position'), 'USAGE') END`,
+      THEN has_sequence_privilege(pg_get_serial_sequence($1::text || '.messages', 'position'), 'USAGE') END
+    UNION ALL SELECT CASE WHEN ${groupIndex.isMissingSql.replaceAll('nodosum', schema)} THEN 'groups' ELSE 'indexed groups' END
+      WHERE ${hasGroupColumnsSql.replaceAll('nodosum', schema)}`,
     [schema],
   )
   const has = (column: string): boolean => rows.some(({ name }) => name === column)
@@ -165,5 +167,7 @@ export async function readFeatures(
     hasRecords: has('written') && has('tick_ms'),
     hasWorkers: has('claimed'),
     hasTurns: has('turn'),
+    hasGroups: has('turn') && (has('groups') || has('indexed groups')),
+    hasGroupIndex: has('turn') && has('indexed groups'),
   }
 }

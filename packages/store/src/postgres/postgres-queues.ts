@@ -12,8 +12,18 @@ import type {
 } from '@nodosum/kernel'
 import { asciiJson } from '@nodosum/kernel/internal'
 import { postgresHintValues } from '../list-hint.ts'
-import { countsOf, jobOf, lowestPriority, messageOf, runAtOf } from '../message-rows.ts'
-import { claimSql } from './claim-sql.ts'
+import {
+  countsOf,
+  jobOf,
+  lowestPriority,
+  messageOf,
+  queueHeadOf,
+  runAtOf,
+} from '../message-rows.ts'
+import { claimSql, insertClaimedSql } from './claim-sql.ts'
+import { GroupLimits } from './group-limits.ts'
+import { groupSql } from './group-sql.ts'
+import { insertClaimed } from './insert-claimed.ts'
 import type { KeySql } from './key-sql.ts'
 import { type LateClaim, LateClaims } from './late-claims.ts'
 import { LockAwareBatcher, retryWhileLocked } from './lock-aware-batcher.ts'
@@ -41,7 +51,7 @@ import type { SqlRow } from './sql-client.ts'
 /** Rows that one poll makes ready, or finds expired. */
 const updateRows = 2_000
 
-/** Bounds the statements of one claim that keeps finding jobs whose key is busy. */
+/** Bounds the statements of one claim that keeps finding jobs whose key or group is busy. */
 const claimRoundsMax = 8
 
 type Wanted = Parameters<MessageStore['due']>[0]
@@ -70,13 +80,18 @@ export class PostgresQueues implements JobQueues {
   scannedBytes = 0
   onReplaced: ((job: StoredJob) => Promise<void>) | undefined
   readonly keys: OrderingKeys
+  readonly groups: GroupLimits
   readonly #store: PostgresQueuesDependencies
   readonly #cursor: QueueCursor
-  #sql: QueueSql & PollSql & { readonly claim: string }
+  #features: SchemaFeatures
+  #sql: QueueSql & PollSql & Readonly<Record<'claim' | 'insertClaimed', string>>
   /** It has no timeout of its own, because `LateClaims` retries. */
   readonly #unclaims = new LockAwareBatcher(
     (claims: readonly LateClaim[]) =>
-      this.requeue(this.#sql.unclaim, [positionsOf(claims), JSON.stringify(claims)]),
+      this.requeue(this.#sql.unclaim, [
+        JSON.stringify(claims.map(({ id }) => id)),
+        JSON.stringify(claims),
+      ]),
     0,
   )
   readonly #lateClaims = new LateClaims((claims) =>
@@ -90,6 +105,13 @@ export class PostgresQueues implements JobQueues {
     this.#store = store
     this.sharedId = store.sharedId
     this.keys = new OrderingKeys(store.keySql, this)
+    this.groups = new GroupLimits({
+      sql: groupSql(store.schema),
+      run: (...statement) => this.run(...statement),
+      requeue: (...statement) => this.requeue(...statement),
+      onReady: (job) => this.keys.onReady?.(job),
+    })
+    this.#features = store.features
     this.#sql = statementsOf(store.schema, store.features)
     this.#cursor = new QueueCursor(async (name, values) => {
       const rows = await this.run(this.#sql[name], values, { isPrepared: true })
@@ -102,9 +124,18 @@ export class PostgresQueues implements JobQueues {
     return this.#store.connection.poolWaitMsBehind(application, applicationOfCaller)
   }
 
-  /** Call when migration 9 has finished after the store was opened. */
-  takeTurns(): void {
-    this.#sql = statementsOf(this.#store.schema, { ...this.#store.features, hasTurns: true })
+  get supportsGroupLimits(): boolean {
+    return this.#features.hasGroups
+  }
+
+  get takesClaimOffers(): boolean {
+    return this.#features.hasWorkers
+  }
+
+  /** Call when a migration has finished after the store was opened. */
+  useFeatures(features: SchemaFeatures): void {
+    this.#features = features
+    this.#sql = statementsOf(this.#store.schema, features)
   }
 
   watchKeys(onReady: OrderingKeys['onReady']): void {
@@ -114,6 +145,17 @@ export class PostgresQueues implements JobQueues {
   /** Inserts messages in one statement, and resolves with their positions. */
   async insert(messages: readonly MessageToStore[], options: RunOptions): Promise<number[]> {
     const { connection, cluster } = this.#store
+    // The jobs of a burst are claimed together, and spread over the workers.
+    const claim = messages.length === 1 ? messages[0]?.claimOffer?.take() : null
+    if (claim) {
+      const inserted = insertClaimed(messages[0] as MessageToStore, claim, {
+        cursor: this.#cursor,
+        lateClaims: this.#lateClaims,
+        run: (values, onLate) =>
+          this.run(this.#sql.insertClaimed, values, { ...options, onLate, isPrepared: true }),
+      })
+      return [await inserted]
+    }
     const values = [cluster, ...insertValues(messages)]
     const onLate = ([late]: readonly SqlRow[]): void => this.#unclaimInserted(messages, late)
     const [row] = await connection.run(this.#sql.insert, values, {
@@ -157,7 +199,8 @@ export class PostgresQueues implements JobQueues {
     }
     if (this.#store.features.hasRecords) this.#skipped.polled(polled)
     const { heads: ready, nextMs, rows } = polled
-    const { pauses = null, tick = null } = rows[0] ?? {}
+    const { pauses = null, tick = null, blocked = null } = rows[0] ?? {}
+    this.groups.polled(blocked !== null)
     return {
       ready,
       nextDueMs: Number.isFinite(nextMs) ? nextMs : null,
@@ -221,17 +264,21 @@ export class PostgresQueues implements JobQueues {
     const claimed: StoredMessage[] = []
     let { limit, bytesMax } = wanted
     for (let round = 0; round < claimRoundsMax; round++) {
-      const { jobs, parked } = await this.#claim(queue, { ...wanted, limit, bytesMax }).catch(
-        (error: unknown) => {
-          // The jobs of earlier rounds must still run. The next claim reports a lasting fault.
-          if (claimed.length === 0) throw error
-          return { jobs: [], parked: 0 }
-        },
-      )
+      const { jobs, parked, lastBlocked } = await this.#claim(queue, {
+        ...wanted,
+        limit,
+        bytesMax,
+      }).catch((error: unknown) => {
+        // The jobs of earlier rounds must still run. The next claim reports a lasting fault.
+        if (claimed.length === 0) throw error
+        return { jobs: [], parked: 0, lastBlocked: undefined }
+      })
       claimed.push(...jobs)
       limit -= jobs.length
       for (const { payload } of jobs) bytesMax -= payload.length
       if (parked === 0 || (claimed.length > 0 && (parked < limit || bytesMax <= 0))) break
+      // The caller takes a short claim for an empty queue, and other groups would wait for the next poll.
+      if (round === claimRoundsMax - 1 && lastBlocked) this.keys.onReady?.(lastBlocked)
     }
     return claimed
   }
@@ -247,7 +294,11 @@ export class PostgresQueues implements JobQueues {
       worker = '',
       priorityMin = lowestPriority,
     }: Wanted,
-  ): Promise<{ jobs: StoredMessage[]; parked: number }> {
+  ): Promise<{
+    jobs: StoredMessage[]
+    parked: number
+    lastBlocked: ReturnType<typeof queueHeadOf> | undefined
+  }> {
     const { connection, acks } = this.#store
     const { hasWorkers } = this.#store.features
     const { application, route } = queue
@@ -272,16 +323,20 @@ export class PostgresQueues implements JobQueues {
     for (const row of rows) this.#cursor.saw(Number(row.position), Number(row.priority))
     void this.#skipped.claimed(queue, priorityMin, rows)
     const waitMs = patientWaitFactor * connection.timeoutMs
-    const parked = await this.keys
-      .park(isAttempt ? rows : [], { application, nowMs, waitMs }, unclaim)
-      .catch((error: unknown) => {
-        unclaim(rows)
-        throw error
-      })
-    const starting = rows.filter(({ id }) => !parked.has(id))
-    return {
-      jobs: starting.map((row) => messageOf(row, application, untilMs)),
-      parked: parked.size,
+    const [attempts, claim] = [isAttempt ? rows : [], { application, nowMs, waitMs }]
+    try {
+      const parked = await this.keys.park(attempts, claim, unclaim)
+      const blocked = await this.groups.block(attempts, parked, claim, unclaim)
+      const starting = rows.filter(({ id }) => !parked.has(id) && !blocked.has(id))
+      const last = rows.findLast(({ id }) => blocked.has(id))
+      return {
+        jobs: starting.map((row) => messageOf(row, application, untilMs)),
+        parked: parked.size + blocked.size,
+        lastBlocked: last && queueHeadOf({ ...last, ...queue }),
+      }
+    } catch (error) {
+      unclaim(rows)
+      throw error
     }
   }
 
@@ -298,7 +353,7 @@ export class PostgresQueues implements JobQueues {
         givesWay = false,
         goesBehind = false,
       } = settlement
-      const { route, priority, isRunning = false, orderingKey } = placement ?? {}
+      const { route, priority, isRunning = false, orderingKey, groupLimit } = placement ?? {}
       const match = [position, claim?.id, claim?.attempts, claim && Math.round(claim.untilMs)]
       const key = orderingKey === undefined ? null : keyColumn(orderingKey)
       const placed = [
@@ -313,6 +368,9 @@ export class PostgresQueues implements JobQueues {
         settlement.envelope,
         goesBehind,
         claim?.isLost && 'lost',
+        settlement.wokenMs,
+        groupLimit?.key,
+        groupLimit?.max,
       ]
       return [...match, Math.round(dueMs), attempts, asciiJson(JSON.stringify(failures)), ...placed]
     })
@@ -338,6 +396,7 @@ export class PostgresQueues implements JobQueues {
 
   async recoverKeys(nowMs: number): Promise<void> {
     await this.requeue(this.#store.keySql.recover, [nowMs])
+    await this.groups.recover()
   }
 
   checkVacuum(nowMs: number): Promise<HealthProblem | null> {
@@ -404,6 +463,21 @@ export class PostgresQueues implements JobQueues {
     return (await this.move(this.#sql.reschedule, [id, dueMs])).length > 0
   }
 
+  async markWoken(id: string, client?: DatabaseClient): Promise<void> {
+    if (!this.#features.hasWorkers) return
+    await this.#change(this.#sql.markWoken, client, (text) => this.run(text, [id], { client }))
+  }
+
+  async rewrite(job: Parameters<NonNullable<MessageStore['rewrite']>>[0]): Promise<boolean> {
+    const { key = null, max = null } = job.groupLimit ?? {}
+    const values = [job.position, job.id, job.envelope, job.priority]
+    const rows = await this.#run(
+      'rewrite',
+      this.supportsGroupLimits ? [...values, key, max] : values,
+    )
+    return rows.length > 0
+  }
+
   async abandoned(nowMs: number): ReturnType<NonNullable<JobQueues['abandoned']>> {
     // A store without a cluster name runs the jobs of all clusters.
     const rows = this.#store.cluster === '' ? [] : await this.#run('abandoned', [nowMs])
@@ -422,6 +496,7 @@ function statementsOf(schema: string, features: SchemaFeatures) {
     ...queueSql(schema, features),
     ...pollSql(schema, features),
     claim: claimSql(schema, features),
+    insertClaimed: insertClaimedSql(schema, features),
   }
 }
 
@@ -452,6 +527,8 @@ export function insertValues(
       runAtOf(message),
       orderingKey === undefined ? null : keyColumn(orderingKey),
       ...(terms[index] ?? []),
+      placement?.groupLimit?.key,
+      placement?.groupLimit?.max,
     ]
   })
   return [Buffer.concat(messages.map(({ payload }) => payload)), JSON.stringify(rows)]

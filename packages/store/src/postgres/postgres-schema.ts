@@ -18,6 +18,8 @@ import {
 import {
   createIndexSql,
   deadLetterIndex,
+  groupIndex,
+  hasGroupColumnsSql,
   hasTurnColumnSql,
   turnIndex,
   unlistedIndex,
@@ -307,6 +309,15 @@ function turns(isOnline: boolean): Migration {
   return { ...recordedMigration(9, 'turns', statements), isRequired: false }
 }
 
+const groupColumns = `  -- A hash of the job's group, its groupConcurrencyMax, and the due time that it got when that limit blocked it.
+  ALTER TABLE nodosum.messages ADD IF NOT EXISTS group_key text COLLATE "C",
+    ADD IF NOT EXISTS group_max int, ADD IF NOT EXISTS blocked_until_ms bigint;`
+
+function groups(isOnline: boolean): Migration {
+  const statements = `${unless(hasGroupColumnsSql, groupColumns)}\n${createIndexSql(groupIndex, isOnline)}`
+  return { ...recordedMigration(10, 'groups', statements), isRequired: false }
+}
+
 const isApplied = {
   migrations: isOwnSql('migrations', namespace),
   jobs: `${isOwnSql('job_records', namespace)} AND ${isOwnSql('schedules', namespace)}`,
@@ -336,6 +347,7 @@ export const migrations: readonly Migration[] = [
   },
   { ...history(false), onlineSql: history(true).sql },
   { ...turns(false), onlineSql: turns(true).sql },
+  { ...groups(false), onlineSql: groups(true).sql },
 ]
 
 /** The tables of the first migration. */

@@ -4,7 +4,7 @@ import type { JobState } from '@nodosum/kernel'
 import { firstDefaultExpirySql } from '../default-expiry.ts'
 import { jobStateSql } from '../job-state.ts'
 import { postgresHint } from '../list-hint.ts'
-import { placeSql } from './online-indexes.ts'
+import { isBlockedSql, placeSql } from './online-indexes.ts'
 import { whileOpen } from './transaction-sql.ts'
 
 const columns = 'id, application, envelope, payload, accepted_ms, expires_ms'
@@ -58,7 +58,6 @@ export type StoreSql = Readonly<
     | 'listById'
     | 'payload'
     | 'revive'
-    | 'rewrite'
     | 'rewriteDead'
     | 'purge'
     | 'purgeById'
@@ -127,7 +126,8 @@ export function storeSql(schema: string, cluster: string | null): StoreSql {
     letter AS (INSERT INTO ${schema}.dead_letters (position, ${columns}${scope}, attempts, died_ms, reason, failures)
     SELECT CASE WHEN EXISTS (SELECT FROM ${schema}.dead_letters WHERE position = gone.position)
         THEN (SELECT max(position) + 1 FROM ${schema}.dead_letters) ELSE position END,
-      ${columns.replace('envelope', 'coalesce($9::text, envelope)')}${scope}, attempts, $5::bigint, $6::text, $7::text FROM gone)
+      ${columns.replace('envelope', 'coalesce($9::text, envelope)')}${scope}, attempts, $5::bigint, $6::text, $7::text
+    FROM gone WHERE $11::int > 0)
     SELECT position${key} FROM gone`,
     list: list('$1::text IS NULL', 'position'),
     // With a plain position, the planner may walk the primary key instead of the index of ids.
@@ -144,8 +144,6 @@ export function storeSql(schema: string, cluster: string | null): StoreSql {
     moved AS (INSERT INTO ${schema}.messages (${requeuedColumns}${scope}, expires_ms, due_ms, attempts${runAt})
       SELECT ${requeuedColumns}${scope}, expires_ms, due_ms, 0${runAtValue} FROM gone WHERE is_taken)
     SELECT position FROM gone`,
-    rewrite: `UPDATE ${schema}.messages SET envelope = $3, priority = $4
-      WHERE position = $1 AND id = $2 AND NOT running RETURNING position`,
     rewriteDead: `UPDATE ${schema}.dead_letters SET envelope = $3 WHERE position = $1 AND id = $2 RETURNING position`,
     purge: purge('$1::text IS NULL'),
     purgeById: purge('id = $1::text'),
@@ -197,6 +195,8 @@ export type QueueSql = Readonly<
     | 'read'
     | 'cancel'
     | 'reschedule'
+    | 'markWoken'
+    | 'rewrite'
     | 'abandoned',
     string
   >
@@ -225,6 +225,19 @@ export const unreadyRows: Readonly<Record<Exclude<JobState, 'dead'>, readonly st
   running: [held],
 }
 
+/** Blocked jobs become due in steps of this length, and about one poll's worth in each, so that polls stay rare and short. */
+const blockedStep = { ms: 5_000, rows: 2_000, count: 48 }
+
+/** The due time of a job that its group's limit blocks. It has the bounds of a parked job's, for the same reasons. */
+export function blockedUntilSql(nowMs: string): string {
+  const { ms, rows, count } = blockedStep
+  const latest = `((${nowMs} + ${parkedMs.max}) / ${ms} - position / ${rows} % ${count}) * ${ms}`
+  return `greatest(${nowMs} + ${parkedMs.min}, least(expires_ms, ${latest}))`
+}
+
+/** Ends the column `claimed` of a job for which `runNow` was called during its attempt. */
+const wokenMark = ' (woken)'
+
 /** A node renews its row in the table `nodes` several times within this time. */
 const abandonedMs = 60_000
 
@@ -233,6 +246,9 @@ export interface SchemaFeatures {
   readonly hasRecords: boolean
   readonly hasWorkers: boolean
   readonly hasTurns: boolean
+  /** The columns of migration 10. Limits already hold while its index is being built. */
+  readonly hasGroups: boolean
+  readonly hasGroupIndex: boolean
 }
 
 /** The order of the ready jobs within a queue and priority. */
@@ -241,15 +257,22 @@ export function placeIn({ hasTurns }: SchemaFeatures): string {
 }
 
 /** Inserts the jobs of `insertValues`. A FROM clause must follow that yields each row as `r`. */
-export function insertRows(schema: string, position?: string): string {
+export function insertRows(
+  schema: string,
+  { hasGroups }: SchemaFeatures,
+  position?: string,
+): string {
   const [column, value] = position
     ? [', position) OVERRIDING SYSTEM VALUE', `, ${position}`]
     : [')', '']
+  const [groupColumns, groupValues] = hasGroups
+    ? [', group_key, group_max', ', r->>-2, (r->>-1)::int']
+    : ['', '']
   return `INSERT INTO ${schema}.messages (cluster, ${columns}, due_ms, attempts, failures, route, priority, running,
-      run_at_ms, ordering_key${column}
+      run_at_ms, ordering_key${groupColumns}${column}
     SELECT $1::text, r->>0, r->>1, r->>2, substring($2::bytea FROM (r->3)::int FOR (r->4)::int),
       (r->5)::bigint, (r->6)::bigint, (r->7)::bigint, (r->8)::int, r->>9, r->>10, (r->11)::int,
-      (r->12)::boolean, (r->>13)::bigint, r->>14${value}`
+      (r->12)::boolean, (r->>13)::bigint, r->>14${groupValues}${value}`
 }
 
 export function jobColumns(nowMs: string, hasWorkers: boolean): string {
@@ -292,7 +315,7 @@ const wantedKeptMs = 60_000
 
 /** In each statement, `$1` is the cluster. A batch is a JSON array of rows, which every client can bind. */
 export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
-  const { hasRecords, hasWorkers, hasTurns } = features
+  const { hasRecords, hasWorkers, hasTurns, hasGroups, hasGroupIndex } = features
   const place = placeIn(features)
   const messages = `${schema}.messages`
   const own = "cluster IN ($1, '')"
@@ -331,13 +354,28 @@ export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
   const stopped = `UNION ALL SELECT id FROM ${schema}.job_records
     WHERE name = 'stopped' AND id = ANY (ARRAY(SELECT jsonb_object_keys($3::text::jsonb)))`
   const sequence = `(SELECT pg_get_serial_sequence('${messages}', 'position')::regclass)`
+  // With the index, polls notice a group that has stalled, so a job can stay blocked until it expires.
+  const renewedBlock = `CASE WHEN ${isBlockedSql} AND expires_ms > $2::bigint THEN ${blockedUntilSql('$2::bigint')} END`
+  const promoted = hasGroupIndex
+    ? `coalesce(${renewedBlock}, 0), blocked_until_ms = ${renewedBlock}`
+    : '0'
+  const wokenMs = hasWorkers
+    ? `CASE WHEN claimed LIKE '%${wokenMark}' THEN (r->>18)::bigint END`
+    : 'NULL::bigint'
+  const deferredMs = `CASE WHEN ${wokenMs} IS NULL THEN (r->13)::bigint ELSE 0 END`
+  // The time that a job has waited for its group's limit is the user's choice, and no sign of a backlog.
+  const dueSinceMs = 'coalesce(run_at_ms, accepted_ms)'
+  const waitingSinceMs = hasGroups
+    ? `CASE WHEN (${isBlockedSql}) IS NOT TRUE THEN greatest(${dueSinceMs},
+        CASE WHEN blocked_until_ms <= $2::bigint THEN blocked_until_ms END) END`
+    : dueSinceMs
   return {
     insert: `WITH added AS (
-        ${insertRows(schema)}
+        ${insertRows(schema, features)}
         FROM jsonb_array_elements($3::text::jsonb) AS r RETURNING position)
       SELECT string_agg(position::text, ',' ORDER BY position) AS positions FROM added`,
     // Rows of an earlier release have no cluster. The first cluster that finds them due adopts them.
-    promote: `UPDATE ${messages} SET cluster = $1, due_ms = 0, parked = false,
+    promote: `UPDATE ${messages} SET cluster = $1, due_ms = ${promoted}, parked = false,
         route = CASE WHEN running THEN 'lost'
           WHEN due_ms = 0 OR expires_ms <= $2::bigint THEN 'unrouted' ELSE route END
         ${hasTurns ? `, turn = CASE WHEN turn = 0 THEN nextval(${sequence}) ELSE turn END` : ''}
@@ -352,18 +390,20 @@ export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
     // The lease may have lapsed before the claim committed, so that a poll has already marked the job as lost.
     unclaim: `UPDATE ${messages} SET due_ms = 0, attempts = attempts - 1, running = false, route = r->>'route'
       FROM jsonb_array_elements($3::text::jsonb) AS r
-      WHERE ${own} AND position = ANY ($2::text::bigint[]) AND id = r->>'id' AND running
+      WHERE ${own} AND id = ANY (ARRAY(SELECT jsonb_array_elements_text($2::text::jsonb))) AND id = r->>'id'
+        AND position = coalesce((r->>'position')::bigint, position) AND running
         AND attempts = (r->'attempts')::int AND (due_ms = (r->'untilMs')::bigint OR route = 'lost')
-        ${hasWorkers ? `AND replace(claimed, ' (failed)', '') IS NOT DISTINCT FROM r->>'claimed'` : ''}
+        ${hasWorkers ? `AND replace(replace(claimed, '${wokenMark}', ''), ' (failed)', '') IS NOT DISTINCT FROM r->>'claimed'` : ''}
         AND ${briefLockWait} RETURNING ${placeColumns}`,
-    retry: `UPDATE ${messages} SET due_ms = (r->4)::bigint, attempts = (r->5)::int, failures = r->>6,
+    retry: `UPDATE ${messages} SET due_ms = coalesce(${wokenMs}, (r->4)::bigint), attempts = (r->5)::int, failures = r->>6,
         route = coalesce(r->>7, route), priority = coalesce((r->>8)::int, priority), running = (r->9)::boolean,
-        run_at_ms = coalesce((r->>10)::bigint, run_at_ms), ordering_key = coalesce(r->>11, ordering_key),
-        cluster = coalesce(nullif(cluster, ''), $1), expires_ms = expires_ms + (r->13)::bigint,
-        envelope = CASE WHEN (r->13)::bigint > 0 THEN ${envelopeDueAt('(r->>4)', 'coalesce(r->>15, envelope)')}
+        run_at_ms = coalesce(${wokenMs}, (r->>10)::bigint, run_at_ms), ordering_key = coalesce(r->>11, ordering_key),
+        cluster = coalesce(nullif(cluster, ''), $1), expires_ms = expires_ms + ${deferredMs},
+        envelope = CASE WHEN ${deferredMs} > 0 THEN ${envelopeDueAt('(r->>4)', 'coalesce(r->>15, envelope)')}
           ELSE coalesce(r->>15, envelope) END
         ${hasWorkers ? ", claimed = CASE WHEN (r->14)::boolean THEN 'failed' ELSE claimed END" : ''}
         ${hasTurns ? ', turn = CASE WHEN (r->16)::boolean THEN 0 ELSE turn END' : ''}
+        ${hasGroups ? ', group_key = coalesce(r->>19, group_key), group_max = coalesce((r->>20)::int, group_max)' : ''}
       FROM jsonb_array_elements($2::text::jsonb) AS r
       WHERE position = ANY ($3::text::bigint[]) AND position = (r->0)::bigint AND id = coalesce(r->>1, id)
         AND attempts = coalesce((r->>2)::int, attempts) AND due_ms <= coalesce((r->>3)::bigint, due_ms)
@@ -385,7 +425,7 @@ export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
         AND ${heldAttempts} <> CASE WHEN running THEN attempts ELSE -1 END
       ${hasRecords ? stopped : ''}`,
     // The last condition is not parallel safe, which keeps this background scan to one of the server's cores.
-    count: `SELECT application, ${state} AS state, count(*) AS count, min(coalesce(run_at_ms, accepted_ms)) AS oldest,
+    count: `SELECT application, ${state} AS state, count(*) AS count, min(${waitingSinceMs}) AS oldest,
         route, ${firstDefaultExpirySql} AS expiry FROM ${messages} WHERE ${own} GROUP BY 1, 2, route
       UNION ALL SELECT application, 'dead', count(*), 0, '', NULL FROM ${schema}.dead_letters WHERE ${own} GROUP BY 1
       UNION ALL SELECT '', 'bytes',
@@ -404,6 +444,12 @@ export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
       RETURNING application, ordering_key`,
     reschedule: `UPDATE ${messages} SET ${rescheduling}
       WHERE ${own} AND id = $2 AND NOT running RETURNING ${placeColumns}`,
+    // It writes the row in any case, so that the end of the attempt has to wait for a caller's transaction.
+    markWoken: `UPDATE ${messages} SET claimed = CASE WHEN claimed = 'failed' OR claimed LIKE '%${wokenMark}' THEN claimed
+        ELSE concat(claimed, '${wokenMark}') END
+      WHERE ${own} AND id = $2 AND ${whileOpen} RETURNING id`,
+    rewrite: `UPDATE ${messages} SET envelope = $4, priority = $5 ${hasGroups ? ', group_key = $6, group_max = $7' : ''}
+      WHERE ${own} AND position = $2 AND id = $3 AND NOT running RETURNING position`,
     // Any running node makes due jobs ready. The table of nodes counts only where this cluster uses it too.
     abandoned: `WITH RECURSIVE clusters (name) AS (SELECT ''::text COLLATE "C" UNION ALL
         SELECT least(${nextCluster('due_ms > 0')}, ${nextCluster('due_ms = 0 AND expires_ms >= 0')})

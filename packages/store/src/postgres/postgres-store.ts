@@ -136,15 +136,28 @@ export class PostgresStore implements MessageStore {
     })
     this.queues = queues
     this.newest = postgresNewest(connection, { schema, cluster, features })
-    if (watch !== null && !features.hasTurns) watch.onTurns = () => queues.takeTurns()
+    let sql = jobSql(schema, features)
+    if (watch !== null && !features.hasGroupIndex)
+      watch.onFeatures = (found) => {
+        // The store's other parts have been built for these two.
+        const usable = {
+          ...found,
+          hasRecords: features.hasRecords,
+          hasWorkers: features.hasWorkers,
+        }
+        queues.useFeatures(usable)
+        sql = jobSql(schema, usable)
+      }
     this.#inserts = new WriteBatcher((inserts) => this.#insert(queues, inserts), isBadData)
     this.#retries = new LockAwareBatcher((retries) => queues.retry(retries), connection.timeoutMs)
     if (!features.hasRecords) return
-    const sql = jobSql(schema, features)
     const lists = new PostgresKeptLists(connection, schema, cluster)
     this.records = new PostgresRecords(connection, sql, cluster, lists)
     this.shared = new PostgresSharedJobs({
-      ...{ connection, sql, cluster, queues, records: this.records },
+      ...{ connection, cluster, queues, records: this.records },
+      get sql() {
+        return sql
+      },
       storable: (message) => this.#storable(message),
       limited: (insert) => this.#limited(insert),
     })
@@ -242,7 +255,13 @@ export class PostgresStore implements MessageStore {
     return rows.map((row) => messageOf(row)).sort((one, other) => one.position - other.position)
   }
 
-  async settle(position: number, settlement: Settlement): Promise<boolean> {
+  settle(position: number, settlement: Settlement): Promise<boolean> {
+    const [settled, group] = [this.#settle(position, settlement), settlement.claim?.group]
+    if (group === undefined) return settled
+    return settled.finally(() => this.queues?.groups.fill(group.application, group.key))
+  }
+
+  async #settle(position: number, settlement: Settlement): Promise<boolean> {
     const { claim } = settlement
     const id = claim?.id ?? null
     if (settlement.kind === 'delivered') {
@@ -267,9 +286,10 @@ export class PostgresStore implements MessageStore {
       running,
       settlement.envelope ?? null,
       claim?.isLost ? 'lost' : null,
+      Number(!settlement.isDiscarded),
     ]
     const gone = await retryWhileLocked(this.#connection.timeoutMs, () => this.#run('dead', values))
-    this.#stats.dead += gone.length
+    if (!settlement.isDiscarded) this.#stats.dead += gone.length
     this.#stats.pending -= gone.length
     await this.queues?.keys.advance(gone)
     return gone.length > 0
@@ -303,11 +323,8 @@ export class PostgresStore implements MessageStore {
   }
 
   async rewrite(job: Parameters<NonNullable<MessageStore['rewrite']>>[0]): Promise<boolean> {
-    const values = [job.position, job.id, job.envelope]
-    const rows = await (job.isDead
-      ? this.#run('rewriteDead', values)
-      : this.#run('rewrite', [...values, job.priority]))
-    return rows.length > 0
+    if (!job.isDead) return (await this.queues?.rewrite(job)) === true
+    return (await this.#run('rewriteDead', [job.position, job.id, job.envelope])).length > 0
   }
 
   async purge(query: DeadLetterFilter): Promise<number> {
@@ -389,7 +406,10 @@ export class PostgresStore implements MessageStore {
 
   /** Does not close the client, which the caller owns. */
   async close(): Promise<void> {
-    const acked = this.#acks.flush().then(() => this.queues?.keys.recheck())
+    const acked = this.#acks
+      .flush()
+      .then(() => this.queues?.keys.recheck())
+      .then(() => this.queues?.groups.flushed)
     await this.#connection.close(
       Promise.all([this.#inserts?.flushed, acked, this.#retries?.flushed]),
     )

@@ -3,7 +3,7 @@
  * transaction may keep it locked, and no tick must wait for that.
  */
 import { jobStateSql } from '../job-state.ts'
-import { insertRows } from './postgres-sql.ts'
+import { insertRows, type SchemaFeatures } from './postgres-sql.ts'
 
 /** Earlier releases leave the records of a schedule that they remove, so these expire a year or two after its next tick. */
 const yearMs = 31_622_400_000
@@ -30,6 +30,7 @@ export function recordCancelledRuns(schema: string, ends: string): string {
 
 export function scheduleRunSql(
   schema: string,
+  features: SchemaFeatures,
 ): Record<'startRun' | 'endRuns' | 'lastRuns', string> {
   const record = (name: string): string =>
     `LATERAL (SELECT value::jsonb FROM ${schema}.job_records
@@ -38,7 +39,7 @@ export function scheduleRunSql(
   return {
     startRun: `WITH due AS MATERIALIZED (SELECT $3::text::jsonb->0 AS r, key, timing, tick_ms FROM ${schema}.schedules
         WHERE cluster = $1 AND key = $4 FOR KEY SHARE),
-      added AS (${insertRows(schema)} FROM due)
+      added AS (${insertRows(schema, features)} FROM due)
       ${recordRuns(schema, 'r->5', 'tick_ms')} RETURNING id`,
     // A locked record is being replaced by a later run, or deleted.
     endRuns: `${insertInto(schema)} SELECT id, name,

@@ -2,6 +2,7 @@ import { type DatabaseClient, type Logger, NodosumError } from '@nodosum/kernel'
 import { finishMigrations } from './late-migrations.ts'
 import type { PostgresConnection } from './postgres-connection.ts'
 import { migrationWarning, readFeatures, readStoreId, type StoreId } from './postgres-migrations.ts'
+import type { SchemaFeatures } from './postgres-sql.ts'
 
 const intervalMs = 10_000
 const retryMaxMs = 3_600_000
@@ -22,8 +23,8 @@ interface WatchedSchema {
 /** Repairs what administration has done to the tables of a running node, and reports what it cannot repair. */
 export class SchemaWatch {
   problem: NodosumError | null = null
-  /** Called once migration 9 is complete, whose index another node may still have been building. */
-  onTurns: (() => void) | null = null
+  /** Called with each check until migrations 9 and 10 are complete, whose indexes another node may still be building. */
+  onFeatures: ((features: SchemaFeatures) => void) | null = null
   readonly #watched: WatchedSchema
   #checkAtMs = performance.now() + intervalMs
   #migrateAtMs: number
@@ -49,10 +50,10 @@ export class SchemaWatch {
       if (problem !== null && this.problem === null)
         logger?.warn({ event: 'store.tables_changed' }, problem.message)
       this.problem = problem
-      if (this.onTurns !== null && (await readFeatures(connection, schema)).hasTurns) {
-        this.onTurns()
-        this.onTurns = null
-      }
+      if (this.onFeatures === null) return
+      const features = await readFeatures(connection, schema)
+      this.onFeatures(features)
+      if (features.hasGroupIndex) this.onFeatures = null
     } finally {
       this.#checkAtMs = performance.now() + intervalMs
     }
@@ -84,6 +85,7 @@ export class SchemaWatch {
     try {
       if (!(await finishMigrations(client, connection, schema)))
         this.#migrateAtMs = performance.now() + intervalMs
+      else if (this.onFeatures !== null) this.#checkAtMs = 0
     } catch (cause) {
       const error = cause as NodosumError
       if (error.code === 'ERR_NODOSUM_SHUT_DOWN') return

@@ -1,4 +1,10 @@
-import type { JobCounts, JobQueues, MessageStore, StoredJob } from '@nodosum/kernel'
+import {
+  BoundedMap,
+  type JobCounts,
+  type JobQueues,
+  type MessageStore,
+  type StoredJob,
+} from '@nodosum/kernel'
 import { sqliteHintValues } from '../list-hint.ts'
 import { countsOf, jobOf, queueHeadOf } from '../message-rows.ts'
 import type { SqlRow } from '../postgres/sql-client.ts'
@@ -9,6 +15,9 @@ import type { SqlValue } from './sqlite-worker.ts'
 /** Rows per statement of a scan or a bulk update, so that other writes wait only a few milliseconds. */
 const scanRows = 4_000
 const updateRows = 2_000
+
+/** More than can be running at once. A mark that outlives its job is evicted in time. */
+const wokenMax = 65_536
 
 interface SqliteQueuesDependencies {
   run(statement: QueueStatement, values: readonly SqlValue[]): Promise<unknown>
@@ -24,6 +33,8 @@ export class SqliteQueues implements JobQueues {
   readonly sharedId = null
   /** Each sender has its own file, so there is no order among the jobs of different senders. */
   readonly supportsOrdering = false
+  /** The ids that `markWoken` has marked. Only this process ends their attempts, so the file needs no column. */
+  readonly woken: BoundedMap<string, true> = new BoundedMap(wokenMax)
   readonly #store: SqliteQueuesDependencies
 
   constructor(store: SqliteQueuesDependencies) {
@@ -87,6 +98,10 @@ export class SqliteQueues implements JobQueues {
 
   async reschedule(id: string, dueMs: number): Promise<boolean> {
     return (await this.#store.run('reschedule', [dueMs, dueMs, dueMs, id])) !== 0
+  }
+
+  async markWoken(id: string): Promise<void> {
+    this.woken.setNewest(id, true)
   }
 
   async *#ranges(from: number): AsyncGenerator<[after: number, last: number]> {

@@ -17,7 +17,14 @@ import {
 import type { JobRecords, NewestRows } from '@nodosum/kernel/internal'
 import { type FailedSettlement, minimalHistory, shortenHistory } from '../failure-history.ts'
 import { sqliteHintValues } from '../list-hint.ts'
-import { deadLetterOf, filterValues, lowestPriority, messageOf, runAtOf } from '../message-rows.ts'
+import {
+  deadLetterOf,
+  delayOf,
+  filterValues,
+  lowestPriority,
+  messageOf,
+  runAtOf,
+} from '../message-rows.ts'
 import type { StoreOptions } from '../options.ts'
 import { appendOperation, checksum, hasValidChecksum, type StatementName } from './message-table.ts'
 import { changeAllRows, runWithinSpace } from './row-batches.ts'
@@ -187,11 +194,15 @@ export class SqliteStore implements MessageStore {
         messages.push(messageOf(row, queue?.application, Math.round(untilMs)))
       else await this.#deadLetterCorrupt(row.position as number, nowMs)
     }
+    if (isAttempt && this.#queues?.woken.size)
+      for (const { id } of messages) this.#queues.woken.delete(id)
     return messages.sort((one, other) => one.position - other.position)
   }
 
   settle(position: number, settlement: Settlement): Promise<boolean> {
-    if (settlement.kind !== 'delivered') return this.#settleFailed(position, settlement)
+    if (settlement.kind === 'postponed' || (settlement.kind === 'dead' && !settlement.isDiscarded))
+      return this.#settleFailed(position, settlement)
+    if (this.#queues?.woken.size) this.#queues.woken.delete(settlement.claim?.id ?? '')
     return this.#execute(['delivered', position], 0, this.#onDeleted)
   }
 
@@ -233,7 +244,11 @@ export class SqliteStore implements MessageStore {
       envelope && claim && mayGrow ? await this.#checksumWith(envelope, position, claim.id) : null
     const replaced = sum === null ? [null, null] : [envelope as string, sum]
     if (settlement.kind === 'postponed') {
-      const values = [Math.round(settlement.dueMs), settlement.attempts, failures]
+      const { dueMs, deferredMs = 0 } = delayOf(
+        settlement,
+        this.#queues?.woken.has(claim?.id ?? ''),
+      )
+      const values = [Math.round(dueMs), settlement.attempts, failures]
       if (this.#queues === undefined)
         return (await this.#run('postponed', [...values, position])) !== 0
       const { route = null, priority = null, isRunning = false } = settlement.placement ?? {}
@@ -241,8 +256,8 @@ export class SqliteStore implements MessageStore {
         route,
         priority,
         Number(isRunning),
-        runAtOf(settlement),
-        settlement.deferredMs ?? 0,
+        runAtOf({ ...settlement, dueMs }),
+        deferredMs,
         ...replaced,
         Number(settlement.goesBehind === true),
       ]

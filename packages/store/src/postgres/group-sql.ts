@@ -1,0 +1,81 @@
+/**
+ * The statements that limit how many jobs of a group run at once. In each, `$1` is the cluster.
+ *
+ * A job beyond its limit is blocked: it gets a due time some minutes ahead, which hides it from claims, and
+ * `blocked_until_ms` gets the same value. Whatever else changes the due time thus also ends the block, in any release.
+ */
+import { groupOrderOf, groupStageSql, groupStages } from './online-indexes.ts'
+import { blockedUntilSql, inIndexOrder, placeColumns } from './postgres-sql.ts'
+
+export type GroupSql = Readonly<Record<'block' | 'fill' | 'blockedGroups', string>>
+
+/** Bounds one statement. The next claim blocks the rest of a longer backlog. */
+const blockedRowsMax = 10_000
+
+const order = groupOrderOf('')
+const orderColumns = 'priority, run_at_ms, accepted_ms, position'
+
+export function groupSql(schema: string): GroupSql {
+  const messages = `${schema}.messages`
+  /** The jobs of the group of a row named `job`. */
+  const inStage = (stage: number): string => `${messages} WHERE cluster = $1
+    AND ${groupStageSql} = ${stage} AND application = job.application AND group_key = job.group_key`
+  const running = inStage(groupStages.running)
+  const blocked = inStage(groupStages.blocked)
+  const readyHere = `${inStage(groupStages.ready)} AND route = job.route`
+  const blockedHere = `${blocked} AND route = job.route`
+  const countAhead = (jobs: string, max: string): string => `(SELECT count(*) FROM (
+    SELECT FROM ${jobs} AND (${order}) < (${groupOrderOf('job.')}) ORDER BY ${order} LIMIT ${max}) AS ahead)`
+  const claimed = '(SELECT $2::text::bigint[])::bigint[]'
+  const until = blockedUntilSql('$3::bigint')
+  const nextGroup = (after: string): string => `(
+    SELECT application, group_key FROM ${messages}, ${inIndexOrder} WHERE cluster = $1 AND group_key IS NOT NULL
+      AND ${groupStageSql} = ${groupStages.blocked} ${after} ORDER BY application, group_key LIMIT 1)`
+  return {
+    // $2: the claimed positions. $3: the time. Older blocked jobs count, so that a stream of new ones cannot starve them.
+    // The later jobs of the group are blocked too, so that claims need not skip them one by one.
+    block: `WITH claimed AS MATERIALIZED (SELECT id, application, group_key, group_max, route, ${orderColumns},
+          row_number() OVER (PARTITION BY group_key ORDER BY ${order}) AS rank
+        FROM ${messages} WHERE position = ANY (${claimed}) AND running),
+      busy AS MATERIALIZED (SELECT group_key, (SELECT count(*) FROM ${running} AND position <> ALL (${claimed})) AS others
+        FROM claimed AS job WHERE rank = 1),
+      beyond AS MATERIALIZED (SELECT job.* FROM claimed AS job JOIN busy USING (group_key)
+        WHERE CASE WHEN rank + others > group_max THEN true
+          ELSE rank + others + ${countAhead(blockedHere, 'job.group_max')} > group_max END),
+      free AS MATERIALIZED (SELECT position FROM ${messages} WHERE position = ANY (ARRAY(SELECT position FROM beyond))
+        FOR NO KEY UPDATE SKIP LOCKED),
+      blocked AS (UPDATE ${messages} SET attempts = attempts - running::int, running = false,
+          due_ms = ${until}, blocked_until_ms = ${until}, run_at_ms = coalesce(run_at_ms, accepted_ms)
+        WHERE position = ANY (ARRAY(SELECT position FROM free) || ARRAY(
+          SELECT later.position FROM (SELECT DISTINCT ON (group_key) * FROM beyond ORDER BY group_key, rank) AS job,
+            LATERAL (SELECT position FROM ${readyHere} AND (${order}) > (${groupOrderOf('job.')})
+              ORDER BY ${order} LIMIT (SELECT ${blockedRowsMax}) FOR UPDATE SKIP LOCKED) AS later
+          LIMIT ${blockedRowsMax})))
+      SELECT id, CASE WHEN position NOT IN (SELECT position FROM free) THEN position END AS locked FROM beyond`,
+    // $2: the groups. $3: the time. Ready jobs count only within their route, because a route may be paused or have no
+    // worker. No other job is woken in the place of a locked one, which another node is probably waking.
+    // The condition on `r` is always true, but keeps the planner's estimate too low for JIT compilation.
+    fill: `WITH RECURSIVE routes AS (
+        SELECT application, group_key, (SELECT route FROM ${blocked} ORDER BY route LIMIT 1) AS route
+        FROM (SELECT r->>0 AS application, (r->>1) COLLATE "C" AS group_key FROM jsonb_array_elements($2::text::jsonb) AS r
+          WHERE r || '[]' = r) AS job
+        UNION ALL SELECT application, group_key, (SELECT route FROM ${blocked} AND route > job.route ORDER BY route LIMIT 1)
+        FROM routes AS job WHERE route IS NOT NULL),
+      heads AS MATERIALIZED (SELECT job.*, head.*, greatest(0, head.group_max - (SELECT count(*) FROM ${running})) AS free
+        FROM routes AS job, LATERAL (SELECT group_max, ${orderColumns} FROM ${blockedHere} ORDER BY ${order} LIMIT 1) AS head),
+      next AS MATERIALIZED (SELECT first.position, free,
+          row_number() OVER (PARTITION BY application, group_key ORDER BY ${groupOrderOf('first.')}) AS rank
+        FROM heads AS job, LATERAL (SELECT free - ${countAhead(readyHere, 'job.free')} AS wanted OFFSET 0) AS room,
+          LATERAL (SELECT ${orderColumns} FROM ${blockedHere} ORDER BY ${order} LIMIT wanted) AS first)
+      UPDATE ${messages} SET due_ms = 0, blocked_until_ms = $3::bigint,
+        turn = nextval((SELECT pg_get_serial_sequence('${messages}', 'position')::regclass))
+      WHERE position = ANY (ARRAY(SELECT position FROM ${messages}
+        WHERE position = ANY (ARRAY(SELECT position FROM next WHERE rank <= free)) AND due_ms = blocked_until_ms
+        FOR NO KEY UPDATE SKIP LOCKED)) RETURNING ${placeColumns}, turn`,
+    // A loose index scan, which reads one job per group.
+    blockedGroups: `WITH RECURSIVE found AS (${nextGroup('')} UNION ALL SELECT later.* FROM found, LATERAL (
+        ${nextGroup('AND application = found.application AND group_key > found.group_key')}
+        UNION ALL ${nextGroup('AND application > found.application')} LIMIT 1) AS later)
+      SELECT * FROM found`,
+  }
+}
