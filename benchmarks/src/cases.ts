@@ -3,7 +3,7 @@ import { pathToFileURL } from 'node:url'
 import { jobSubjects } from './jobs/job-subjects.ts'
 import { postgresProgram } from './jobs/servers.ts'
 import type { LinkKind } from './link.ts'
-import type { SchedulesWork, Work } from './subject.ts'
+import type { SchedulesWork, TenantsWork, Work } from './subject.ts'
 
 /** A case: `<subject>-<work>`, in its own pair of processes. */
 export interface Case {
@@ -32,6 +32,7 @@ export interface Case {
     | 'statements/s'
     | 'statements/job'
     | '% of a core'
+    | 'of the ideal'
     | 's'
     | 'KiB'
     | 'MiB'
@@ -253,9 +254,39 @@ function scheduleCase(name: string, unit: Case['unit'], work: Omit<SchedulesWork
   }
 }
 
+function pageCase(waiting: number): Case {
+  return {
+    name: `job-page-${waiting}`,
+    subject: `postgres-page-${waiting}`,
+    group: 'job-page',
+    isPeer: false,
+    isVariant: waiting === 200,
+    unit: 'µs',
+    work: { kind: 'job-page', waiting, ms: roundMs },
+  }
+}
+
+/** The cases with the same backlog share their processes. */
+function tenantsCase(name: string, work: TenantsWork): Case {
+  return {
+    name,
+    subject: `postgres-tenants-${work.backlog}`,
+    group: 'tenants',
+    isPeer: false,
+    isVariant: work.backlog === 0,
+    unit: 'ms' in work ? 'of the ideal' : 's',
+    work,
+  }
+}
+
 export const jobCases: readonly Case[] = [
   ...queueCases,
   ...sparseCases,
+  pageCase(200_000),
+  pageCase(200),
+  tenantsCase('limited-tenant', { kind: 'tenants', backlog: 50_000, ms: 2 * roundMs }),
+  tenantsCase('small-tenants', { kind: 'tenants', backlog: 50_000, tenants: 200 }),
+  tenantsCase('small-tenants-alone', { kind: 'tenants', backlog: 0, tenants: 200 }),
   scheduleCase('stored-schedules-idle', '% of a core', {
     measure: 'cpu',
     count: 100_000,
@@ -442,6 +473,11 @@ export function brief(work: Work): Work {
   if (work.kind === 'own' || work.kind === 'subscriptions')
     return { ...work, count: Math.ceil(work.count / 50) }
   if (work.kind === 'schedules') return { ...work, ms: 50, count: Math.ceil(work.count / 100) }
+  if (work.kind === 'job-page') return { ...work, ms: 50, waiting: Math.min(work.waiting, 200) }
+  if (work.kind === 'tenants') {
+    const backlog = work.backlog / 50
+    return 'ms' in work ? { ...work, backlog, ms: 200 } : { ...work, backlog, tenants: 10 }
+  }
   if (work.kind === 'idle') return { ...work, ms: 20, peers: 1 }
   return 'ms' in work ? { ...work, ms: Math.min(work.ms, roundMs) / 20 } : work
 }

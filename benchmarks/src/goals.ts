@@ -12,7 +12,7 @@ export type Goal = {
   /** The case to divide by, round by round. Without it, the limits are in the unit of the measurement. */
   readonly to?: string
   /** An entry of the result's `series` to check instead of the case's own value. */
-  readonly metric?: 'cpuUsPerMessage' | 'wakeUpsPerS'
+  readonly metric?: 'cpuUsPerMessage' | 'wakeUpsPerS' | 'roundP50Ms'
   readonly aim?: number
   /** Needs a disk and further servers, and is left out by `--headline`. */
   readonly isDurable?: boolean
@@ -277,6 +277,47 @@ export const goals: readonly Goal[] = [
     metric: 'cpuUsPerMessage',
     atMost: Number.POSITIVE_INFINITY,
     aim: 1,
+    isDurable: true,
+  },
+  {
+    title: 'CPU time per single job whose sender is a worker ÷ baseline',
+    of: 'postgres-sparse-jobs',
+    to: 'baseline-postgres-sparse-jobs',
+    metric: 'cpuUsPerMessage',
+    atMost: 0.9,
+    aim: 0.7,
+    isDurable: true,
+  },
+  {
+    title: 'median time until a single job starts ÷ BullMQ on Redis',
+    of: 'postgres-sparse-jobs',
+    to: 'bullmq-sparse-jobs',
+    metric: 'roundP50Ms',
+    atMost: 1,
+    aim: 0.6,
+    isDurable: true,
+  },
+  {
+    title: 'CPU time for a page of the newest 25 jobs, with 200,000 waiting ÷ with 200',
+    of: 'job-page-200000',
+    to: 'job-page-200',
+    atMost: 3,
+    aim: 1,
+    isDurable: true,
+  },
+  {
+    title: 'jobs a second of a tenant that is limited to 4 ÷ the ideal 80',
+    of: 'limited-tenant',
+    atLeast: 0.65,
+    aim: 0.95,
+    isDurable: true,
+  },
+  {
+    title: 'time until 200 small tenants are done, beside a backlog ÷ without it',
+    of: 'small-tenants',
+    to: 'small-tenants-alone',
+    atMost: 3,
+    aim: 1.2,
     isDurable: true,
   },
   {

@@ -127,7 +127,7 @@ function isChosen({ name, subject, isPeer, isLong, isVariant }: Case): boolean {
     progress(`skipped ${name}: ${command} is not installed; on Debian: apt-get install ${debian}`)
     return false
   }
-  if ((subject === 'idle' || subject === 'stored-schedules-idle') && !canReadUsage) {
+  if (/^(idle|stored-schedules-idle|postgres-page-.*)$/.test(subject) && !canReadUsage) {
     progress(`skipped ${name}: it reads /proc, which only Linux has`)
     return false
   }

@@ -4,16 +4,18 @@ import { join } from 'node:path'
 import { brief, type Case, scaled } from './cases.ts'
 import { clusterRound } from './cluster.ts'
 import { JobCluster } from './jobs/job-cluster.ts'
+import { PageCluster } from './jobs/page-cluster.ts'
 import { ScheduleCluster } from './jobs/schedule-cluster.ts'
 import { SharedPostgres } from './jobs/servers.ts'
 import { SparseCluster } from './jobs/sparse-cluster.ts'
+import { TenantCluster } from './jobs/tenant-cluster.ts'
 import { Pair, type Round } from './pair.ts'
 import { topFunctions } from './profile.ts'
 import { WebCluster } from './redis/web-cluster.ts'
 import type { Schedule } from './schedule.ts'
 import { startRound } from './start.ts'
 import { type CaseResult, resultOf, valueOfRound } from './statistics.ts'
-import type { Work } from './subject.ts'
+import type { JobPageWork, SchedulesWork, TenantsWork, Work } from './subject.ts'
 
 export interface MeasureOptions {
   readonly schedule: Schedule
@@ -36,10 +38,18 @@ const warmUpRounds = { oneway: 1.5, other: 4.5 }
  */
 const warmUpSlices = 9
 
+/** The processes of a case, which stay for all its rounds. */
+interface Processes {
+  round(work: Work): Promise<Round>
+  /** Runs a round, and returns the files of its CPU profiles. */
+  profile?(work: Work, prefix: string): Promise<string[]>
+  close(): Promise<void>
+}
+
 interface Running {
   readonly one: Case
   /** Null for workloads that start new processes in each round. */
-  processes: Pair | JobCluster | SparseCluster | ScheduleCluster | WebCluster | null
+  processes: Processes | null
   readonly done: Round[]
   hasFailed: boolean
 }
@@ -68,7 +78,7 @@ async function runRounds(
   const jobClusters = new Map<string, JobCluster>()
   const sparseClusters = new Map<string, SparseCluster>()
   const webClusters = new Map<string, WebCluster>()
-  const scheduleClusters: ScheduleCluster[] = []
+  const others = new Map<string, Processes>()
   const postgres = new SharedPostgres()
   const forEach = async (
     runs: readonly Running[],
@@ -101,9 +111,9 @@ async function runRounds(
         if (!isBrief) await run.processes.warmUp(work)
         return
       }
-      if (work.kind === 'schedules') {
-        run.processes = await ScheduleCluster.start(work, isBuilt)
-        scheduleClusters.push(run.processes)
+      if (work.kind === 'schedules' || work.kind === 'job-page' || work.kind === 'tenants') {
+        run.processes = others.get(subject) ?? (await startOnPostgres(work, isBuilt))
+        others.set(subject, run.processes)
         if (!isBrief) await run.processes.round(work)
         return
       }
@@ -152,18 +162,25 @@ async function runRounds(
     if (profiles !== null) {
       mkdirSync(profiles, { recursive: true })
       await forEach(running, async ({ one, processes }) => {
-        if (processes instanceof ScheduleCluster || processes instanceof SparseCluster) return
-        const files = await processes?.profile(one.work, join(profiles, one.name))
+        const files = await processes?.profile?.(one.work, join(profiles, one.name))
         for (const file of files ?? []) progress(`\n${topFunctions(file, functionsShown)}`)
       })
     }
   } finally {
     const all = [...pairs.values(), ...jobClusters.values(), ...webClusters.values()]
     await Promise.all(
-      [...all, ...sparseClusters.values(), ...scheduleClusters].map((one) => one.close()),
+      [...all, ...sparseClusters.values(), ...others.values()].map((one) => one.close()),
     )
     await postgres.close()
   }
+}
+
+function startOnPostgres(
+  work: SchedulesWork | JobPageWork | TenantsWork,
+  isBuilt: boolean,
+): Promise<Processes> {
+  if (work.kind === 'schedules') return ScheduleCluster.start(work, isBuilt)
+  return work.kind === 'job-page' ? PageCluster.start(work, isBuilt) : TenantCluster.start(isBuilt)
 }
 
 /** Sending one at a time makes too few calls for the JIT to optimise them, and open-loop rounds are long. */

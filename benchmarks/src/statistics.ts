@@ -71,7 +71,12 @@ export function resultOf(one: Case, rounds: readonly Round[]): CaseResult {
     meta.p50Ms = rounded(median(latenciesMs))
     meta.p99Ms = rounded(quantile(latenciesMs, 0.99))
   }
-  const result = summarize(one, values, { cpuUsPerMessage: rounds.map(cpuUsPerMessage) })
+  const result = summarize(one, values, {
+    cpuUsPerMessage: rounds.map(cpuUsPerMessage),
+    ...(latenciesMs.length > 0 && {
+      roundP50Ms: rounds.map((round) => median(round.latenciesMs ?? [])),
+    }),
+  })
   return { ...result, meta: { ...meta, ...result.meta } }
 }
 

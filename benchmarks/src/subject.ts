@@ -21,6 +21,8 @@ export type Work =
   | JobsWork
   | SparseJobsWork
   | SchedulesWork
+  | JobPageWork
+  | TenantsWork
   | WebWork
   /** The memory of `count` topic subscriptions, each with its own key and handler. */
   | { readonly kind: 'subscriptions'; readonly count: number }
@@ -88,6 +90,19 @@ export interface SchedulesWork {
   readonly count: number
   readonly ms: number
 }
+
+/** Reads the page of the newest jobs for `ms`, while `waiting` jobs wait. */
+export interface JobPageWork {
+  readonly kind: 'job-page'
+  readonly waiting: number
+  readonly ms: number
+}
+
+/** A limited tenant has a backlog. A round counts its jobs for `ms`, or waits for those of some small `tenants`. */
+export type TenantsWork = { readonly kind: 'tenants'; readonly backlog: number } & (
+  | { readonly ms: number }
+  | { readonly tenants: number }
+)
 
 /** Three servers that share events or counters, through Nodosum or Redis. */
 export interface WebWork {

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url'
 import { buildRelease } from '../../../chaos/src/releases.ts'
 import type { Flags } from '../command-line.ts'
 import { goalLines } from '../goal-table.ts'
-import { goalBaseline, isFailure } from '../goals.ts'
+import { casesOfGoal, goalBaseline, isFailure } from '../goals.ts'
 import { machine } from '../machine.ts'
 import { buildPackages, installPeers } from '../prepare.ts'
 import { saveEveryday } from '../report.ts'
@@ -18,7 +18,8 @@ import { type Run, savedRuns, saveRun } from './runs.ts'
 
 /** Resolves to false if a run failed, or if `--judge` found a floor that does not hold. */
 export async function measureEveryday(flags: Flags): Promise<boolean> {
-  const allNames = flags.judge ? everydayGoals.map(({ of }) => of) : everydayCases.keys()
+  const ofGoals = everydayGoals.flatMap(casesOfGoal).filter((name) => everydayCases.has(name))
+  const allNames = flags.judge ? ofGoals : everydayCases.keys()
   const names = new Set(flags.case.length > 0 ? flags.case : allNames)
   const chosen = everydaySubjects.filter((subject) =>
     flags.subject.length > 0

@@ -38,6 +38,8 @@ export const everydayGoals: readonly ReturnType<typeof goalFor>[] = [
   ...['cold-50', 'cold-50-quic', 'cold-50-h2', 'cold-100', 'hubs-100'].map((name) =>
     goalFor(name, 'failedCalls', { atMost: 0 }),
   ),
+  goalFor('cold-100', 'cpuUs', { to: 'sparse-10', aim: 0.8 }),
+  goalFor('hubs-100', 'startS', { to: 'cold-100', aim: 0.5 }),
   goalFor('hubs-100', 'connections', { atMost: 700 }),
   goalFor('hubs-100', 'p99Ms', { to: 'cold-100', atMost: 1.5, aim: 1.1 }),
 ]

@@ -21,6 +21,18 @@ function load<Module>(specifier: string, release: string | undefined): Promise<M
   return import(pathToFileURL(join(release, 'packages', basename(specifier), 'dist/index.js')).href)
 }
 
+/** Enqueues with enough calls in flight to fill the store's batches. */
+export async function enqueueMany(
+  count: number,
+  enqueue: (at: number) => Promise<unknown>,
+): Promise<void> {
+  let next = 0
+  const caller = async (): Promise<void> => {
+    while (next < count) await enqueue(next++)
+  }
+  await Promise.all(Array.from({ length: 500 }, caller))
+}
+
 /** With SQLite, only the producer has a store. With PostgreSQL, every node has one; the producer creates the tables. */
 export async function prepareNode(
   store: StoreKind,
