@@ -843,11 +843,11 @@ requirements:
     benchmarks: [cluster-2, cluster-3, cluster-10, cluster-50, cluster-100]
   - id: 5.1.4
     requirement: "benchmark: time to create streams at scale"
-    status: partial
-    note: "The cases measure the byte streams of one connection. None measures lanes that are opened across many nodes."
-    docs: [benchmarks/README.md]
-    where: benchmarks/src/transport-subjects.ts
-    benchmarks: [transport-h2-streams, transport-quic-streams]
+    status: done
+    note: "Each of 50 nodes on one machine opens lanes to every other. Two more cases measure the byte streams of one connection."
+    docs: [benchmarks/RESULTS.md]
+    where: benchmarks/src/lanes.ts
+    benchmarks: [lanes-50, transport-h2-streams, transport-quic-streams]
   - id: 5.1.5
     requirement: "benchmark: requests and responses"
     status: done
@@ -1228,7 +1228,7 @@ requirements:
     requirement: a day at 70 % of capacity
     status: partial
     where: chaos/src/soak
-    note: "The longest real run took one hour, which detects leaks of 15 MiB an hour. A day runs only on virtual time, with two to three nodes and 55 calls a minute, and without sockets or a database."
+    note: "The longest real run took one hour, which detects leaks of 15 MiB an hour. None of its 180,000 calls failed. A day runs only on virtual time, with two to three nodes and 55 calls a minute, and without sockets or a database."
     tests:
       - chaos/test/soak/virtual-soak.test.ts
       - chaos/test/load/real-load.test.ts

@@ -150,6 +150,15 @@ export function clusterCase(nodes: number): Case & { readonly work: { readonly k
   }
 }
 
+const lanesCase: Case = {
+  name: 'lanes-50',
+  subject: 'lanes',
+  group: 'lanes',
+  isPeer: false,
+  unit: 's',
+  work: { kind: 'lanes', nodes: 50, lanesPerPeer: 4 },
+}
+
 const overLink = { oneway, 'request-64': requests(64), 'request-16k': requests16k }
 const typedOverLink = { ...overLink, 'contract-64': contract }
 
@@ -162,7 +171,8 @@ function casesOverLink(
   const name = `${subject}-mtu1500${more.link === 'no-offload' ? '-no-offload' : ''}`
   return casesOf(name, measures, { subject, link: 'offload', ...more }).map((one) => ({
     ...one,
-    group: `mtu1500-${one.group}`,
+    // The README compares typed requests with the untyped ones of NATS.
+    group: `mtu1500-${one.group === 'object-64' ? 'request-64' : one.group}`,
   }))
 }
 
@@ -279,7 +289,7 @@ function tenantsCase(name: string, work: TenantsWork): Case {
   }
 }
 
-export const jobCases: readonly Case[] = [
+const jobCases: readonly Case[] = [
   ...queueCases,
   ...sparseCases,
   pageCase(200_000),
@@ -329,6 +339,7 @@ export const cases: readonly Case[] = [
   ...linkCases,
   ...restCases(''),
   ...clusterCases,
+  lanesCase,
   ...casesOf('streams-quic', messages),
   ...casesOf('streams-h2', messages),
   ...casesOf('messaging-inside', messages),
@@ -345,20 +356,6 @@ export const cases: readonly Case[] = [
   ...jobCases,
   ...redisCases,
 ]
-
-/** The cases in the chart and the table of loopback results. */
-export const tableCases: ReadonlySet<string> = new Set([
-  ...['h2', 'quic', ...peers].flatMap((subject) =>
-    Object.keys(products).map((work) => `${subject}-${work}`),
-  ),
-  ...['limit-h2', 'limit-quic'].flatMap((subject) =>
-    ['oneway', 'request-64', 'latency'].map((work) => `${subject}-${work}`),
-  ),
-  ...['h2', 'quic', 'store', 'jetstream'].map((subject) => `${subject}-stored-64`),
-  ...['h2', 'etcd'].map((subject) => `${subject}-lock-64`),
-  // A hundred nodes have their own table.
-  ...Object.keys(clusterSizes).filter((name) => name !== 'cluster-100'),
-])
 
 /** The server that a subject needs, and its Debian package. */
 interface Server {
@@ -478,6 +475,7 @@ export function brief(work: Work): Work {
     const backlog = work.backlog / 50
     return 'ms' in work ? { ...work, backlog, ms: 200 } : { ...work, backlog, tenants: 10 }
   }
+  if (work.kind === 'lanes') return { ...work, nodes: 3 }
   if (work.kind === 'idle') return { ...work, ms: 20, peers: 1 }
   return 'ms' in work ? { ...work, ms: Math.min(work.ms, roundMs) / 20 } : work
 }

@@ -57,6 +57,8 @@ export type Command =
   | { readonly command: 'request'; readonly to: string; readonly ms: number }
   /** Sends the given numbers of requests and messages round-robin, evenly spread over `ms`. */
   | ({ readonly command: 'pace' } & Pace)
+  /** Sends one message on each of these lanes to each peer. */
+  | { readonly command: 'send-on'; readonly lanes: readonly string[] }
   /** Reads the metrics, as Prometheus does. */
   | { readonly command: 'scrape' }
   /** Like `resources`, but also counts the direct connections, which takes CPU time. */
@@ -77,6 +79,8 @@ export type Reply =
       readonly arrived: number
       readonly sent: number
       readonly delivered: number
+      /** The lanes for messages, in both directions. */
+      readonly lanesOpened: number
       /** Reported as undelivered, by error code. */
       readonly dropped: Readonly<Record<string, number>>
     }
@@ -216,9 +220,16 @@ async function handle(command: Command): Promise<Reply | null> {
     case 'expect':
       return { reply: 'received', atNs: await arrivals.all(command.total) }
     case 'account': {
-      const { messages } = node.metrics().applications.benchmark ?? {}
-      const { sent = 0, delivered = 0, dropped = {} } = messages ?? {}
-      return { reply: 'account', arrived: arrivals.count, sent, delivered, dropped }
+      const { applications, lanes } = node.metrics()
+      const { sent = 0, delivered = 0, dropped = {} } = applications.benchmark?.messages ?? {}
+      const lanesOpened = lanes.openedBy?.benchmark?.messages ?? 0
+      return { reply: 'account', arrived: arrivals.count, sent, delivered, lanesOpened, dropped }
+    }
+    case 'send-on': {
+      const peers = othersOf(node)
+      const lanes = command.lanes.map((name) => application.lane(name))
+      await Promise.all(lanes.flatMap((lane) => peers.map((to) => lane.send(to, payload))))
+      return done
     }
     case 'request': {
       const request = (): Promise<unknown> => application.request(command.to, payload)

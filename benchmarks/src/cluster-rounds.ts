@@ -1,21 +1,19 @@
 /**
- * Runs several rounds of one cluster: `cluster-rounds.ts <nodes> <rounds> [--built] [--save]`.
+ * Runs several rounds of one cluster: `cluster-rounds.ts <nodes> <rounds> [--built]`.
  * It fails unless every round completes without a false death. Unlike `npm run bench`, it continues after a round
  * that fails. `--built` skips the build of the packages.
  */
 import { parseArgs } from 'node:util'
-import { type Case, clusterCase } from './cases.ts'
+import { clusterCase } from './cases.ts'
 import { clusterRound } from './cluster.ts'
-import { clusterPage } from './cluster-page.ts'
-import { machine } from './machine.ts'
+import { clusterTable } from './pages/part-tables.ts'
 import type { Round } from './pair.ts'
 import { buildPackages } from './prepare.ts'
-import { saveCluster } from './report.ts'
-import { type CaseResult, summarize } from './statistics.ts'
+import { resultOf } from './statistics.ts'
 
 const { values: flags, positionals } = parseArgs({
   allowPositionals: true,
-  options: { built: { type: 'boolean', default: false }, save: { type: 'boolean' } },
+  options: { built: { type: 'boolean', default: false } },
 })
 const [nodes = 100, rounds = 5] = positionals.map(Number)
 if (!Number.isInteger(nodes) || nodes < 2) throw new Error(`invalid node count ${positionals[0]}`)
@@ -45,32 +43,16 @@ async function attempt(label: string): Promise<Round | null> {
   }
 }
 
-function withSeries(one: Case, done: readonly Round[]): CaseResult {
-  const seriesOf = (key: string): number[] => done.map(({ more }) => more[key] ?? Number.NaN)
-  const series = Object.keys(done[0]?.more ?? {}).map((key) => [key, seriesOf(key)])
-  return summarize(one, seriesOf('firstPerSecond'), Object.fromEntries(series))
-}
-
 buildPackages({ hasLibraries: flags.built })
-// Read the commit now, because the work tree may change during a long run.
-const measuredOn = machine()
 const completed: Round[] = []
 for (let round = 1; round <= rounds; round++) {
   const result = await attempt(`round ${round} of ${cluster.name}`)
   if (result !== null) completed.push(result)
 }
 
-const report = { machine: measuredOn, cases: [withSeries(cluster, completed)] }
-if (completed.length > 0) console.log(`\n${clusterPage(report)}\n`)
+if (completed.length > 0) console.log(`\n${clusterTable([resultOf(cluster, completed)])}\n`)
 const clean = completed.filter(({ more }) => more.falseDeaths === 0).length
 console.log(
   `${clean} of ${rounds} rounds completed without a false death; the floor is all of them`,
 )
 if (clean < rounds) process.exitCode = 1
-// A table of only the completed rounds would hide the others.
-if (flags.save)
-  console.log(
-    completed.length === rounds
-      ? `wrote ${saveCluster(report)}`
-      : 'not saved, because a round failed',
-  )

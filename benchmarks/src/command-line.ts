@@ -2,6 +2,7 @@
 import { parseArgs } from 'node:util'
 import { everydayCases, everydaySubjects } from './everyday/cases.ts'
 import { goalBaseline } from './goals.ts'
+import { type Part, parts } from './parts.ts'
 
 export const help: string = `npm run bench -- [options]
 
@@ -13,26 +14,25 @@ Runs every case except everyday traffic by default, each in separate processes o
   --subject NAME     With --everyday: only this one of ${everydaySubjects.join(', ')}. May be repeated.
   --warm-up SECONDS  With --everyday: the length of the cold phase. Default: 25, or 40 from 50 processes on.
   --seconds SECONDS  With --everyday: the length of the warm phase. Default: 10.
-  --render           Measures nothing; writes the tables and the capacity coefficients from the saved everyday runs
-                     and job results.
+  --render           Measures nothing; writes the pages and the capacity coefficients from the saved results.
 
   --case NAME        Only this case and what it is compared with. May be repeated.
-  --headline         Only the cases at MTU 1,500, and those of the goals for messaging, idling and start-up.
-  --table            Only the cases of the loopback table in benchmarks/README.md.
-  --jobs             Only schedules and the job queues: Nodosum, BullMQ, graphile-worker, pg-boss and bare SQL.
-  --redis            Only topics, Socket.IO and rate limits, beside Redis with TLS. With --case, only that one.
+  --part NAME        Only the cases of one section of benchmarks/RESULTS.md. May be repeated. With --judge, it also
+                     measures the baseline. The parts:
+                     ${parts.slice(0, 10).join(', ')},
+                     ${parts.slice(10).join(', ')}.
   --capacity         Only the cases behind \`nodosum capacity\`; updates its constants. With --case,
                      only that one is replaced.
   --judge            Checks the goals, and fails when a floor is missed. Alone, it runs the cases of all goals.
   --peers none       Omits other products.
   --baseline COMMIT  Also measures the packages of an earlier commit. The goals default to ${goalBaseline}.
-  --rounds N         Measured rounds; the median is reported. Default: 5, at most 3 for large clusters, 7 with --jobs
-                     or --redis, and up to 40 short ones with --judge or --headline.
+  --rounds N         Measured rounds; the median is reported. Default: 5, at most 3 for large clusters, and
+                     up to 40 short ones with --judge or --part.
   --brief            Smoke test: only checks that every case runs.
   --built            Uses the existing build of the packages.
   --profile          Adds a round that profiles the Node.js processes, into .nodosum/profiles.
   --json             Prints the results as JSON.
-  --save             With --headline, --table, --jobs or --redis: writes benchmarks/results and the pages that show them.
+  --save             With --part or --everyday: writes benchmarks/results and the pages that show them.
 `
 
 export interface Flags {
@@ -42,10 +42,7 @@ export interface Flags {
   readonly warmUpS: number | undefined
   readonly seconds: number | undefined
   readonly render: boolean
-  readonly headline: boolean
-  readonly table: boolean
-  readonly jobs: boolean
-  readonly redis: boolean
+  readonly part: readonly Part[]
   readonly capacity: boolean
   readonly judge: boolean
   readonly peers: 'all' | 'none'
@@ -70,10 +67,7 @@ export function flagsOf(args: readonly string[]): Flags {
       'warm-up': { type: 'string' },
       seconds: { type: 'string' },
       render: { type: 'boolean', default: false },
-      headline: { type: 'boolean', default: false },
-      table: { type: 'boolean', default: false },
-      jobs: { type: 'boolean', default: false },
-      redis: { type: 'boolean', default: false },
+      part: { type: 'string', multiple: true, default: [] },
       capacity: { type: 'boolean', default: false },
       judge: { type: 'boolean', default: false },
       peers: { type: 'string', default: 'all' },
@@ -93,19 +87,14 @@ export function flagsOf(args: readonly string[]): Flags {
   const seconds = countOf('--seconds', values.seconds)
   assertKnown('subject', values.subject, everydaySubjects)
   if (values.everyday) assertKnown('case', values.case, [...everydayCases.keys()])
-  const tables = [values.everyday, values.headline, values.table, values.jobs, values.redis].filter(
-    Boolean,
-  )
-  if (values.save && (values.brief || tables.length !== 1)) {
-    throw new Error(
-      '--save needs one of --everyday, --headline, --table, --jobs and --redis, without --brief',
-    )
-  }
-  if (values.save && values.redis && values.case.length > 0) {
-    throw new Error('--redis --save replaces the whole table, so it cannot be combined with --case')
-  }
+  assertKnown('part', values.part, parts)
+  const part = values.part as Part[]
+  if (part.length > 0 && (values.everyday || values.capacity || values.case.length > 0))
+    throw new Error('--part cannot be combined with --everyday, --capacity or --case')
+  if (values.save && (values.brief || !(values.everyday || part.length > 0)))
+    throw new Error('--save needs --part or --everyday, without --brief')
   if (peers !== 'all' && peers !== 'none') throw new Error('--peers must be all or none')
-  return { ...values, rounds, warmUpS, seconds, peers }
+  return { ...values, part, rounds, warmUpS, seconds, peers }
 }
 
 function countOf(flag: string, text: string | undefined): number | undefined {

@@ -1,4 +1,4 @@
-/** Renders the checked goals: with their floors and aims for the terminal, and only the results for the README. */
+/** Renders the checked goals: with their aims for the terminal, and without them for RESULTS.md. */
 import type { GoalResult } from './goals.ts'
 import { markdownTable } from './table.ts'
 
@@ -16,10 +16,11 @@ export function goalLines(results: readonly GoalResult[]): string {
 
 export function goalTable(results: readonly GoalResult[]): string {
   return markdownTable(
-    ['measurement', 'median (quartiles)'],
+    ['goal', 'median (quartiles)', 'floor'],
     results.map((result) => [
       result.goal.title,
-      result.status === 'not measured' ? result.status : valueText(result),
+      valueText(result),
+      floorText(result) + (result.status === 'missed' ? ': **missed**' : ''),
     ]),
   )
 }

@@ -14,62 +14,60 @@ export type Goal = {
   /** An entry of the result's `series` to check instead of the case's own value. */
   readonly metric?: 'cpuUsPerMessage' | 'wakeUpsPerS' | 'roundP50Ms'
   readonly aim?: number
-  /** Needs a disk and further servers, and is left out by `--headline`. */
-  readonly isDurable?: boolean
 } & ({ readonly atLeast: number } | { readonly atMost: number })
 
 export const goals: readonly Goal[] = [
   {
-    title: 'requests, HTTP/2 ÷ NATS',
+    title: 'requests on loopback, HTTP/2 ÷ NATS',
     of: 'h2-request-64',
     to: 'nats-tls-request-64',
     atLeast: 4.5,
     aim: 15,
   },
   {
-    title: 'requests, QUIC ÷ NATS',
+    title: 'requests on loopback, QUIC ÷ NATS',
     of: 'quic-request-64',
     to: 'nats-tls-request-64',
     atLeast: 3,
     aim: 8,
   },
   {
-    title: 'one-way messages, HTTP/2 ÷ NATS',
+    title: 'one-way messages on loopback, HTTP/2 ÷ NATS',
     of: 'h2-oneway',
     to: 'nats-tls-oneway',
     atLeast: 2.5,
     aim: 6,
   },
   {
-    title: 'one-way messages, QUIC ÷ NATS',
+    title: 'one-way messages on loopback, QUIC ÷ NATS',
     of: 'quic-oneway',
     to: 'nats-tls-oneway',
     atLeast: 2.5,
     aim: 6,
   },
   {
-    title: 'requests, HTTP/2 ÷ baseline',
+    title: 'requests on loopback, HTTP/2 ÷ baseline',
     of: 'h2-request-64',
     to: 'baseline-h2-request-64',
     atLeast: 0.9,
     aim: 1.2,
   },
   {
-    title: 'requests, QUIC ÷ baseline',
+    title: 'requests on loopback, QUIC ÷ baseline',
     of: 'quic-request-64',
     to: 'baseline-quic-request-64',
     atLeast: 0.9,
     aim: 1.2,
   },
   {
-    title: 'one-way messages, HTTP/2 ÷ baseline',
+    title: 'one-way messages on loopback, HTTP/2 ÷ baseline',
     of: 'h2-oneway',
     to: 'baseline-h2-oneway',
     atLeast: 0.9,
     aim: 1.2,
   },
   {
-    title: 'one-way messages, QUIC ÷ baseline',
+    title: 'one-way messages on loopback, QUIC ÷ baseline',
     of: 'quic-oneway',
     to: 'baseline-quic-oneway',
     atLeast: 0.9,
@@ -139,7 +137,7 @@ export const goals: readonly Goal[] = [
     aim: 0.4,
   },
   {
-    title: 'memory of an idle node ÷ Node.js with pg',
+    title: 'memory of a node without peers ÷ Node.js with pg',
     of: 'memory',
     to: 'pg-memory',
     atMost: Number.POSITIVE_INFINITY,
@@ -164,7 +162,6 @@ export const goals: readonly Goal[] = [
     to: 'jetstream-stored-64',
     atLeast: 1.1,
     aim: 3,
-    isDurable: true,
   },
   {
     title: 'locks on voters ÷ etcd',
@@ -172,7 +169,6 @@ export const goals: readonly Goal[] = [
     to: 'etcd-lock-64',
     atLeast: 2,
     aim: 5,
-    isDurable: true,
   },
   {
     title: 'locks on PostgreSQL ÷ insert and delete of one row',
@@ -180,7 +176,6 @@ export const goals: readonly Goal[] = [
     to: 'postgres-rows-lock-64',
     atLeast: 2,
     aim: 5,
-    isDurable: true,
   },
   {
     title: 'jobs on PostgreSQL ÷ baseline',
@@ -188,7 +183,6 @@ export const goals: readonly Goal[] = [
     to: 'baseline-postgres-jobs',
     atLeast: 0.9,
     aim: 1.5,
-    isDurable: true,
   },
   {
     title: 'jobs on SQLite ÷ baseline',
@@ -196,7 +190,6 @@ export const goals: readonly Goal[] = [
     to: 'baseline-sqlite-jobs',
     atLeast: 0.85,
     aim: 1.5,
-    isDurable: true,
   },
   {
     title: 'jobs on SQLite ÷ BullMQ on Redis',
@@ -204,7 +197,6 @@ export const goals: readonly Goal[] = [
     to: 'bullmq-jobs',
     atLeast: 2,
     aim: 5,
-    isDurable: true,
   },
   {
     title: 'jobs on PostgreSQL ÷ BullMQ on Redis',
@@ -212,7 +204,6 @@ export const goals: readonly Goal[] = [
     to: 'bullmq-jobs',
     atLeast: 1.2,
     aim: 3,
-    isDurable: true,
   },
   {
     title: 'jobs on PostgreSQL ÷ BullMQ on PostgreSQL',
@@ -220,7 +211,6 @@ export const goals: readonly Goal[] = [
     to: 'bullmq-postgres-jobs',
     atLeast: 8,
     aim: 30,
-    isDurable: true,
   },
   {
     title: 'jobs on PostgreSQL ÷ BullMQ on PostgreSQL with bulk enqueue',
@@ -228,7 +218,6 @@ export const goals: readonly Goal[] = [
     to: 'bullmq-postgres-bulk-jobs',
     atLeast: 4,
     aim: 18,
-    isDurable: true,
   },
   {
     title: 'jobs on PostgreSQL ÷ BullMQ on PostgreSQL, both keeping results',
@@ -236,7 +225,6 @@ export const goals: readonly Goal[] = [
     to: 'bullmq-postgres-results-jobs',
     atLeast: 0,
     aim: 25,
-    isDurable: true,
   },
   {
     title: 'jobs on PostgreSQL ÷ one statement per batch to insert, claim and delete',
@@ -244,7 +232,6 @@ export const goals: readonly Goal[] = [
     to: 'sql-bulk-jobs',
     atLeast: 0,
     aim: 0.75,
-    isDurable: true,
   },
   {
     title: 'jobs on PostgreSQL after 250,000 beside an open snapshot ÷ without one',
@@ -252,7 +239,6 @@ export const goals: readonly Goal[] = [
     to: 'postgres-jobs',
     atLeast: 0.5,
     aim: 1,
-    isDurable: true,
   },
   {
     title: 'jobs on PostgreSQL after 250,000 retries ÷ without any',
@@ -260,7 +246,6 @@ export const goals: readonly Goal[] = [
     to: 'postgres-jobs',
     atLeast: 0.5,
     aim: 1,
-    isDurable: true,
   },
   {
     title: 'jobs on PostgreSQL ÷ graphile-worker with bulk enqueue',
@@ -268,7 +253,6 @@ export const goals: readonly Goal[] = [
     to: 'graphile-worker-bulk-jobs',
     atLeast: 0,
     aim: 2.5,
-    isDurable: true,
   },
   {
     title: 'CPU time per single job on PostgreSQL ÷ BullMQ on Redis',
@@ -277,7 +261,6 @@ export const goals: readonly Goal[] = [
     metric: 'cpuUsPerMessage',
     atMost: Number.POSITIVE_INFINITY,
     aim: 1,
-    isDurable: true,
   },
   {
     title: 'CPU time per single job whose sender is a worker ÷ baseline',
@@ -286,7 +269,6 @@ export const goals: readonly Goal[] = [
     metric: 'cpuUsPerMessage',
     atMost: 0.9,
     aim: 0.7,
-    isDurable: true,
   },
   {
     title: 'median time until a single job starts ÷ BullMQ on Redis',
@@ -295,7 +277,6 @@ export const goals: readonly Goal[] = [
     metric: 'roundP50Ms',
     atMost: 1,
     aim: 0.6,
-    isDurable: true,
   },
   {
     title: 'CPU time for a page of the newest 25 jobs, with 200,000 waiting ÷ with 200',
@@ -303,14 +284,12 @@ export const goals: readonly Goal[] = [
     to: 'job-page-200',
     atMost: 3,
     aim: 1,
-    isDurable: true,
   },
   {
     title: 'jobs a second of a tenant that is limited to 4 ÷ the ideal 80',
     of: 'limited-tenant',
     atLeast: 0.65,
     aim: 0.95,
-    isDurable: true,
   },
   {
     title: 'time until 200 small tenants are done, beside a backlog ÷ without it',
@@ -318,40 +297,34 @@ export const goals: readonly Goal[] = [
     to: 'small-tenants-alone',
     atMost: 3,
     aim: 1.2,
-    isDurable: true,
   },
   {
     title: 'net statements per single job on three nodes',
     of: 'postgres-sparse-jobs',
     atMost: Number.POSITIVE_INFINITY,
     aim: 2,
-    isDurable: true,
   },
   {
     title: 'net statements per single job on three nodes, with an own id',
     of: 'postgres-sparse-id-jobs',
     atMost: Number.POSITIVE_INFINITY,
     aim: 3,
-    isDurable: true,
   },
   {
     title: '% of a core that PostgreSQL uses with 100,000 idle stored schedules',
     of: 'stored-schedules-idle',
     atMost: 1,
-    isDurable: true,
   },
   {
     title: 'seconds until 10,000 stored schedules that are due at once have started',
     of: 'stored-schedules-due',
     atMost: 15,
-    isDurable: true,
   },
   {
     title: 'statements per second of an idle node with 30 declared schedules',
     of: 'declared-schedules-idle',
     atMost: Number.POSITIVE_INFINITY,
     aim: 1,
-    isDurable: true,
   },
   {
     title: 'plain publish to two subscribers ÷ Redis pub/sub',
@@ -383,18 +356,6 @@ export const goals: readonly Goal[] = [
   },
   { title: 'MiB retained by 100,000 subscriptions', of: 'nodosum-subscriptions', atMost: 70 },
 ]
-
-export function isHeadlineGoal(goal: Goal): boolean {
-  return goal.isDurable !== true && !isRedisGoal(goal)
-}
-
-export function isRedisGoal({ of }: Goal): boolean {
-  return of.startsWith('nodosum-')
-}
-
-export function isJobGoal({ of }: Goal): boolean {
-  return of.endsWith('-jobs') || of.includes('-schedules-')
-}
 
 export function casesOfGoal({ of, to }: Goal): string[] {
   return to === undefined ? [of] : [of, to]

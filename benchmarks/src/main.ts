@@ -7,38 +7,28 @@ import {
   type Case,
   casesWithBaseline,
   comparedWith,
-  jobCases,
-  linkCases,
-  redisCases,
   serverOf,
-  tableCases,
   cases as workspaceCases,
 } from './cases.ts'
 import { type Flags, flagsOf, help } from './command-line.ts'
-import { measureEveryday, renderEveryday } from './everyday/command.ts'
+import { fitEveryday, measureEveryday } from './everyday/command.ts'
 import { goalLines } from './goal-table.ts'
-import { casesOfGoal, checkGoals, goalBaseline, goals, isFailure, isHeadlineGoal } from './goals.ts'
+import { casesOfGoal, checkGoals, goalBaseline, goals, isFailure } from './goals.ts'
 import { measureIdle } from './idle.ts'
 import { linkProblem } from './link.ts'
 import { machine } from './machine.ts'
 import { measure } from './measure.ts'
+import { writePages } from './pages/render.ts'
+import { casesOfPart, type Part, savePart } from './parts.ts'
 import { buildPackages, installPeers, isInstalled } from './prepare.ts'
 import { canReadUsage } from './process-usage.ts'
-import {
-  savedJobs,
-  saveHeadline,
-  saveJobs,
-  saveMeasurements,
-  saveRedis,
-  saveTable,
-  summaryOf,
-} from './report.ts'
+import { saveMeasurements, summaryOf } from './report.ts'
 import { scheduleOf } from './schedule.ts'
-import type { CaseResult, Report } from './statistics.ts'
+import type { CaseResult } from './statistics.ts'
 
 const root = join(import.meta.dirname, '../..')
 /** These workloads run the built packages. */
-const builtKinds = ['cluster', 'idle', 'start']
+const builtKinds = ['cluster', 'lanes', 'idle', 'start']
 
 function readFlags(): Flags {
   try {
@@ -62,45 +52,35 @@ if (flags.help) {
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1))
 if (flags.everyday || flags.render) {
   if (flags.everyday && !(await measureEveryday(flags))) process.exitCode = 1
-  if (flags.render) {
-    saveJobs(savedJobs())
-    renderEveryday()
-  }
+  if (flags.render) fitEveryday()
+  if (flags.render || flags.save) writePages()
   process.exit()
 }
-const isPaired = flags.judge || flags.headline || ((flags.jobs || flags.redis) && !flags.brief)
-const jobNames = jobCases.flatMap(({ name }) => [name, `baseline-${name}`])
-const redisNames = redisCases.map(({ name }) => name)
-/** Such a run prints only the goals of its own cases. */
-const isJobsOrRedis =
-  (flags.jobs || flags.redis || flags.case.length > 0) &&
-  !(flags.headline || flags.table || flags.capacity) &&
-  flags.case.every((name) => jobNames.includes(name) || redisNames.includes(name))
-const needsBaseline =
-  !isJobsOrRedis || flags.jobs || flags.case.some((name) => name.endsWith('-jobs'))
-const baseline = flags.baseline ?? (isPaired && needsBaseline ? goalBaseline : undefined)
+const isPaired = flags.judge || (flags.part.length > 0 && !flags.brief)
+const isAllGoals = flags.judge && !flags.capacity && flags.case.length + flags.part.length === 0
+const judged = [...flags.case, ...flags.part.flatMap(casesOfPart)]
+const needsBaseline = isAllGoals || (flags.judge && baselinesOf(judged).length > 0)
+const baseline = flags.baseline ?? (needsBaseline ? goalBaseline : undefined)
 const cases = baseline === undefined ? workspaceCases : casesWithBaseline(buildRelease(baseline))
 const names = cases.map(({ name }) => name)
 const unknown = flags.case.find((name) => !names.includes(name))
 if (unknown !== undefined) fail(`Unknown case: ${unknown}. Choose from ${names.join(', ')}`)
 
-const headlineCases = [
-  ...linkCases.map(({ name }) => name),
-  ...goals.filter(isHeadlineGoal).flatMap(casesOfGoal),
-]
-const selected = [
-  ...flags.case.flatMap((name) => [name, ...comparedWith(name).filter(isOther)]),
-  ...goals.filter(({ of }) => flags.judge && flags.case.includes(of)).flatMap(casesOfGoal),
-  ...(flags.headline ? headlineCases : []),
-  ...(flags.jobs ? jobNames : []),
-  ...(flags.redis && flags.case.length === 0 ? redisNames : []),
-  ...(flags.table ? tableCases : []),
-  ...(flags.capacity && flags.case.length === 0 ? capacityCases : []),
-]
-const isAllGoals = flags.judge && selected.length === 0
-const asked = new Set(
-  isAllGoals ? goals.flatMap(casesOfGoal) : selected.filter((name) => names.includes(name)),
-)
+/** The cases of the baseline that the goals of these cases need. */
+function baselinesOf(ours: readonly string[]): string[] {
+  return goals.flatMap(({ of, to }) => (ours.includes(of) && to?.startsWith('baseline-') ? to : []))
+}
+
+/** The cases of a part, or else those that the other flags select. An empty selection means all. */
+function selectionOf(part: Part | undefined): string[] {
+  if (part !== undefined) return [...casesOfPart(part), ...baselinesOf(casesOfPart(part))]
+  if (isAllGoals) return goals.flatMap(casesOfGoal)
+  return [
+    ...flags.case.flatMap((name) => [name, ...comparedWith(name).filter(isOther)]),
+    ...goals.filter(({ of }) => flags.judge && flags.case.includes(of)).flatMap(casesOfGoal),
+    ...(flags.capacity && flags.case.length === 0 ? capacityCases : []),
+  ]
+}
 
 /** Selecting a case also runs its comparisons with other products and versions, but not with other layers. */
 function isOther(name: string): boolean {
@@ -116,11 +96,15 @@ function failed(name: string, error: unknown): void {
   process.exitCode = 1
 }
 
-function isChosen({ name, subject, isPeer, isLong, isVariant }: Case): boolean {
+function isChosen(
+  { name, subject, isPeer, isLong, isVariant }: Case,
+  asked: ReadonlySet<string>,
+): boolean {
   if (flags.case.includes(name)) return true
   if (asked.size > 0 && !asked.has(name)) return false
   if (isPeer && flags.peers === 'none') return false
-  if (flags.brief && (isLong === true || isVariant === true)) return false
+  if (flags.brief && (isLong === true || (isVariant === true && flags.part.length === 0)))
+    return false
   const server = serverOf(subject)
   if (server !== null && !isInstalled(server.command)) {
     const { command, debian } = server
@@ -135,7 +119,10 @@ function isChosen({ name, subject, isPeer, isLong, isVariant }: Case): boolean {
 }
 
 /** Drops the cases that need a link if this process cannot create one. They never fall back to loopback. */
-function withoutUnavailableLinks(wanted: readonly Case[]): readonly Case[] {
+function withoutUnavailableLinks(
+  wanted: readonly Case[],
+  asked: ReadonlySet<string>,
+): readonly Case[] {
   const linked = wanted.filter(({ link }) => link !== undefined)
   const problem = linked.length === 0 ? null : linkProblem()
   if (problem === null) return wanted
@@ -146,44 +133,71 @@ function withoutUnavailableLinks(wanted: readonly Case[]): readonly Case[] {
   return wanted.filter(({ link }) => link === undefined)
 }
 
-function save(report: Report): string {
-  if (flags.headline) return saveHeadline(report)
-  if (flags.redis) return saveRedis(report)
-  return flags.jobs ? saveJobs(report) : saveTable(report)
+function planOf(part?: Part): { part: Part | undefined; asked: Set<string>; chosen: Case[] } {
+  const asked = new Set(selectionOf(part).filter((name) => names.includes(name)))
+  const wanted = cases.filter((one) => isChosen(one, asked))
+  const chosen = withoutUnavailableLinks(wanted, asked).map((one) =>
+    flags.brief ? { ...one, work: brief(one.work) } : one,
+  )
+  if (flags.save && chosen.length < asked.size)
+    fail(
+      `--save needs every case of the part ${part}, but only ${chosen.length} of ${asked.size} can run`,
+    )
+  return { part, asked, chosen }
 }
 
-const chosen = withoutUnavailableLinks(cases.filter(isChosen)).map((one) =>
-  flags.brief ? { ...one, work: brief(one.work) } : one,
-)
-if (chosen.some(({ isPeer }) => isPeer)) installPeers()
-// Goals and the headline are about the code that users run, which also starts faster.
-const isBuilt = isPaired && !flags.profile
-const needsBuild = isBuilt || chosen.some(({ work }) => builtKinds.includes(work.kind))
-if (needsBuild) buildPackages({ hasLibraries: flags.built })
-const results: CaseResult[] = []
-const groups = Map.groupBy(chosen, ({ group, subject }) => (flags.brief ? subject : group))
-for (const group of groups.values()) {
-  const options = {
-    schedule: scheduleOf(group, { isBrief: flags.brief, isPaired, rounds: flags.rounds }),
-    isBrief: flags.brief,
-    isBuilt,
-    profiles: flags.profile ? join(root, '.nodosum/profiles') : null,
-    progress,
-    failed,
+async function measureAll(chosen: readonly Case[]): Promise<CaseResult[]> {
+  const results: CaseResult[] = []
+  const groups = Map.groupBy(chosen, ({ group, subject }) => (flags.brief ? subject : group))
+  for (const group of groups.values()) {
+    const options = {
+      schedule: scheduleOf(group, { isBrief: flags.brief, isPaired, rounds: flags.rounds }),
+      isBrief: flags.brief,
+      isBuilt,
+      profiles: flags.profile ? join(root, '.nodosum/profiles') : null,
+      progress,
+      failed,
+    }
+    const isIdle = group.some(({ work }) => work.kind === 'idle')
+    results.push(...(await (isIdle ? measureIdle : measure)(group, options)))
   }
-  const isIdle = group.some(({ work }) => work.kind === 'idle')
-  results.push(...(await (isIdle ? measureIdle : measure)(group, options)))
+  return results
 }
 
-const report = { machine: machine(), baseline, cases: results }
-if (flags.json) process.stdout.write(`${JSON.stringify(report, null, 2)}\n`)
-else process.stdout.write(`\n${summaryOf(results)}\n`)
-if (flags.save) progress(`\nwrote ${save(report)}`)
-if (flags.capacity) progress(`\nwrote ${saveMeasurements(report)}`)
-if (flags.judge || (flags.redis && !flags.brief)) {
-  const goalResults = checkGoals(results).filter(({ goal }) => !isJobsOrRedis || asked.has(goal.of))
+function judge(results: readonly CaseResult[], asked: ReadonlySet<string>): void {
+  const goalResults = checkGoals(results).filter(({ goal }) =>
+    casesOfGoal(goal).every((name) => asked.has(name)),
+  )
   progress(`\n${goalLines(goalResults)}`)
-  if (flags.peers === 'none') for (const { name, isPeer } of cases) if (isPeer) asked.delete(name)
-  if (flags.judge && goalResults.some((result) => isFailure(result, asked))) process.exitCode = 1
+  const isOmitted = (name: string): boolean =>
+    flags.peers === 'none' && cases.some((one) => one.name === name && one.isPeer)
+  const selected = new Set([...asked].filter((name) => !isOmitted(name)))
+  if (goalResults.some((result) => isFailure(result, selected))) process.exitCode = 1
+}
+
+const plans = flags.part.length === 0 ? [planOf()] : [...new Set(flags.part)].map(planOf)
+const planned = plans.flatMap(({ chosen }) => chosen)
+if (planned.some(({ isPeer }) => isPeer)) installPeers()
+// Goals and saved results are about the code that users run, which also starts faster.
+const isBuilt = isPaired && !flags.profile
+const needsBuild = isBuilt || planned.some(({ work }) => builtKinds.includes(work.kind))
+if (needsBuild) buildPackages({ hasLibraries: flags.built })
+// Read the commit now, because the work tree may change during a long run.
+const measuredOn = machine()
+for (const { part, asked, chosen } of plans) {
+  const results = await measureAll(chosen)
+  const report = { machine: measuredOn, baseline, cases: results }
+  if (flags.json) process.stdout.write(`${JSON.stringify(report, null, 2)}\n`)
+  else process.stdout.write(`\n${summaryOf(results)}\n`)
+  if (flags.save && part !== undefined) {
+    // A table without the failed case would hide its failure.
+    if (results.length < chosen.length) failed(part, 'not saved, because a case has failed')
+    else {
+      progress(`\nwrote ${savePart(part, report)}`)
+      writePages()
+    }
+  }
+  if (flags.capacity) progress(`\nwrote ${saveMeasurements(report)}`)
+  if (flags.judge) judge(results, asked)
 }
 if (isAllGoals && !(await measureEveryday({ ...flags, built: isBuilt }))) process.exitCode = 1

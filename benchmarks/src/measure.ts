@@ -9,13 +9,14 @@ import { ScheduleCluster } from './jobs/schedule-cluster.ts'
 import { SharedPostgres } from './jobs/servers.ts'
 import { SparseCluster } from './jobs/sparse-cluster.ts'
 import { TenantCluster } from './jobs/tenant-cluster.ts'
+import { LaneCluster } from './lanes.ts'
 import { Pair, type Round } from './pair.ts'
 import { topFunctions } from './profile.ts'
 import { WebCluster } from './redis/web-cluster.ts'
 import type { Schedule } from './schedule.ts'
 import { startRound } from './start.ts'
 import { type CaseResult, resultOf, valueOfRound } from './statistics.ts'
-import type { JobPageWork, SchedulesWork, TenantsWork, Work } from './subject.ts'
+import type { Work } from './subject.ts'
 
 export interface MeasureOptions {
   readonly schedule: Schedule
@@ -39,12 +40,15 @@ const warmUpRounds = { oneway: 1.5, other: 4.5 }
 const warmUpSlices = 9
 
 /** The processes of a case, which stay for all its rounds. */
-interface Processes {
-  round(work: Work): Promise<Round>
-  /** Runs a round, and returns the files of its CPU profiles. */
-  profile?(work: Work, prefix: string): Promise<string[]>
-  close(): Promise<void>
-}
+type Processes =
+  | Pair
+  | JobCluster
+  | SparseCluster
+  | WebCluster
+  | ScheduleCluster
+  | PageCluster
+  | TenantCluster
+  | LaneCluster
 
 interface Running {
   readonly one: Case
@@ -111,8 +115,9 @@ async function runRounds(
         if (!isBrief) await run.processes.warmUp(work)
         return
       }
-      if (work.kind === 'schedules' || work.kind === 'job-page' || work.kind === 'tenants') {
-        run.processes = others.get(subject) ?? (await startOnPostgres(work, isBuilt))
+      const start = starterOf(work, isBuilt)
+      if (start !== null) {
+        run.processes = others.get(subject) ?? (await start())
         others.set(subject, run.processes)
         if (!isBrief) await run.processes.round(work)
         return
@@ -162,8 +167,9 @@ async function runRounds(
     if (profiles !== null) {
       mkdirSync(profiles, { recursive: true })
       await forEach(running, async ({ one, processes }) => {
-        const files = await processes?.profile?.(one.work, join(profiles, one.name))
-        for (const file of files ?? []) progress(`\n${topFunctions(file, functionsShown)}`)
+        if (processes === null || !('profile' in processes)) return
+        const files = await processes.profile(one.work, join(profiles, one.name))
+        for (const file of files) progress(`\n${topFunctions(file, functionsShown)}`)
       })
     }
   } finally {
@@ -175,12 +181,20 @@ async function runRounds(
   }
 }
 
-function startOnPostgres(
-  work: SchedulesWork | JobPageWork | TenantsWork,
-  isBuilt: boolean,
-): Promise<Processes> {
-  if (work.kind === 'schedules') return ScheduleCluster.start(work, isBuilt)
-  return work.kind === 'job-page' ? PageCluster.start(work, isBuilt) : TenantCluster.start(isBuilt)
+/** For the workloads that need no other warm-up than one round. */
+function starterOf(work: Work, isBuilt: boolean): (() => Promise<Processes>) | null {
+  switch (work.kind) {
+    case 'schedules':
+      return () => ScheduleCluster.start(work, isBuilt)
+    case 'job-page':
+      return () => PageCluster.start(work, isBuilt)
+    case 'tenants':
+      return () => TenantCluster.start(isBuilt)
+    case 'lanes':
+      return () => LaneCluster.start(work)
+    default:
+      return null
+  }
 }
 
 /** Sending one at a time makes too few calls for the JIT to optimise them, and open-loop rounds are long. */

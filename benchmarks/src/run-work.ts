@@ -27,6 +27,9 @@ export async function runWork(client: Client, work: Work): Promise<Sent> {
     work.kind === 'jobs' ||
     work.kind === 'sparse-jobs' ||
     work.kind === 'schedules' ||
+    work.kind === 'job-page' ||
+    work.kind === 'tenants' ||
+    work.kind === 'lanes' ||
     work.kind === 'web' ||
     work.kind === 'subscriptions'
   ) {

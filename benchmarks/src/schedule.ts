@@ -39,7 +39,7 @@ const pairedSchedules: Readonly<Record<string, Schedule>> = {
 
 interface Choice {
   readonly isBrief: boolean
-  /** Whether the run is for the goals or the headline. */
+  /** Whether the run is for the goals or for a part of the saved results. */
   readonly isPaired: boolean
   /** Overrides the number of rounds; the processes then start once. */
   readonly rounds?: number | undefined

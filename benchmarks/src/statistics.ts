@@ -73,6 +73,9 @@ export function resultOf(one: Case, rounds: readonly Round[]): CaseResult {
   }
   const result = summarize(one, values, {
     cpuUsPerMessage: rounds.map(cpuUsPerMessage),
+    ...(one.work.kind === 'cluster' && {
+      falseDeaths: rounds.map(({ more }) => more.falseDeaths ?? Number.NaN),
+    }),
     ...(latenciesMs.length > 0 && {
       roundP50Ms: rounds.map((round) => median(round.latenciesMs ?? [])),
     }),

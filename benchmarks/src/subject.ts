@@ -44,6 +44,7 @@ export type Work =
     }
   /** A cluster of `nodes` processes, from start to shutdown. */
   | { readonly kind: 'cluster'; readonly ms: number; readonly nodes: number }
+  | LanesWork
   /** An idle cluster of `peers` + 1 processes. `entry` is the URL of another version of `nodosum`. */
   | {
       readonly kind: 'idle'
@@ -56,6 +57,13 @@ export type Work =
   | { readonly kind: 'start'; readonly entry?: string | undefined; readonly restMs?: number }
   /** A subject-specific measurement over `count` items. */
   | { readonly kind: 'own'; readonly count: number }
+
+/** Each of `nodes` processes opens `lanesPerPeer` new lanes to every other. */
+export interface LanesWork {
+  readonly kind: 'lanes'
+  readonly nodes: number
+  readonly lanesPerPeer: number
+}
 
 /** Jobs from one producer to two workers, for about `ms` until the last handler has run. */
 export interface JobsWork {

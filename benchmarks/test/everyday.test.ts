@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { capacityOf } from '../../apps/cli/src/capacity/capacity.ts'
 import {
@@ -9,10 +8,10 @@ import {
 } from '../src/everyday/capacity-fit.ts'
 import { type EverydayCase, everydayCases } from '../src/everyday/cases.ts'
 import { checkEverydayGoals } from '../src/everyday/goals.ts'
-import { everydayPage, everydaySummary } from '../src/everyday/pages.ts'
-import { latestByProcessor, type Run, savedRuns } from '../src/everyday/runs.ts'
+import { everydayPage } from '../src/everyday/pages.ts'
+import { type Run, savedRuns } from '../src/everyday/runs.ts'
 import { goalBaseline } from '../src/goals.ts'
-import { savedSpeedCases, speedTable } from '../src/report.ts'
+import { speedSection } from '../src/pages/overview.ts'
 
 const machine = {
   date: '2027-01-01',
@@ -43,11 +42,16 @@ function run(subject: string, cpuUs: number, more: Partial<Run> = {}): Run {
 
 const failed = run('nodosum', 0, { figures: {}, failure: 'a message was lost' })
 
+/** The rows of the README's table. */
+function speedRows(runs: readonly Run[]): string[] {
+  return speedSection({ runs, part: () => undefined })
+    .split('\n')
+    .slice(4)
+}
+
 it('the tables show losses, failures and the real rounds, and nothing that was not measured', () => {
   const runs = [run('nodosum', 300), run('nats', 200), run('nodosum', 100, { round: '1' }), failed]
-  expect(everydaySummary(runs)).toMatchObject([
-    { ours: '0.2', theirs: '0.2', failedCalls: '0, and 1 of 3 runs broke off' },
-  ])
+  expect(speedRows(runs).join()).toContain('NATS **0.2** | 0, and 1 of 3 runs broke off |')
   expect(everydayPage(runs)).toContain('| **Nodosum** | 3 (1 failed) |')
   expect(everydayPage(runs)).toContain('| NATS | 1 | 25 / 10 | 200 |  |  |  |  |  | 1.5 |')
   expect(everydayPage(runs)).not.toMatch(/TLS|publish|joins|NaN/)
@@ -59,42 +63,43 @@ it('runs of older code do not count, and runs of different rounds give no ratio'
     run('nats', 200),
     run('nodosum', 300, { round: '1', version: 'b' }),
   ]
-  expect(everydaySummary(runs)).toMatchObject([{ ours: '0.3', theirs: '0.2' }])
+  expect(speedRows(runs).join()).toContain('| 0.3 |  | 0 |')
+  runs.push(run('nats', 200, { round: '2' }))
   expect(everydayPage(runs)).toMatch(/\| NATS \| 1 \| 25 \/ 10 \| 200 \|( {2}\|)+$/m)
 })
 
 it('the README counts the failed calls of every case, also of one that it otherwise omits', () => {
   const messages = { case: 'message-50' }
-  const runs = [run('nodosum', 900, messages), run('nats', 1_100, messages)]
-  expect(everydaySummary(runs)).toEqual([])
+  const runs = [run('nodosum', 100), run('nodosum', 900, messages), run('nats', 1_100, messages)]
+  expect(speedRows(runs)).toHaveLength(1)
   const failure = '363 calls failed: no session'
   runs.push(
     run('nodosum', 900, { ...messages, failure }),
     run('nodosum', 900, { ...messages, failure, figures: { failedCalls: 1_000 } }),
   )
-  expect(speedTable(runs, []).split('\n').slice(2)).toEqual([
+  expect(speedRows(runs).slice(1)).toEqual([
     '| one-way messages, 50 processes, 250/s: CPU ms per call | **0.9** | NATS 1.1 | 1,363 |',
   ])
 })
 
-it('the README mixes neither processors nor versions of the code', () => {
+it('each case stands once, with every round of its latest code, under its processor', () => {
   const other = { ...machine, cpu: 'another processor' }
   const runs = [
     run('nodosum', 100, { case: 'publish-10' }),
-    run('nats', 200, { case: 'publish-10' }),
-    run('nodosum', 300, { case: 'cold-100', round: '1', version: 'b', machine: other }),
-    run('nodosum', 400, { round: '2', version: 'b' }),
-    run('nats', 500, { round: '2', version: '' }),
+    run('nodosum', 200),
+    run('nats', 200),
+    ...['1', '2'].flatMap((round) => [
+      run('nodosum', 400, { round, version: 'b', machine: other }),
+      run('nats', 500, { round, version: '', machine: other }),
+    ]),
   ]
-  expect(latestByProcessor(runs)).toEqual([runs.slice(3), [runs[2]]])
-  expect(speedTable(runs, []).split('\n').slice(2)).toEqual([
-    '| requests, 10 processes, 400/s: CPU ms per call | **0.4** | NATS 0.5 | 0 |',
-  ])
-})
-
-it('the README shows the saved results, as `npm run bench -- --render` writes them', () => {
-  const readme = readFileSync(new URL('../../README.md', import.meta.url), 'utf8')
-  expect(readme).toContain(speedTable(savedRuns(), savedSpeedCases()))
+  const page = everydayPage(runs)
+  expect(page.match(/`request-10`/g)).toHaveLength(1)
+  expect(page).toMatch(/another processor.*\n\n.*\n.*\n.*`request-10`.*Nodosum\*\* \| 2 \|/)
+  expect(speedRows(runs)[0]).toContain('| **0.4** | NATS 0.5 | 0 |')
+  expect(speedSection({ runs, part: () => undefined })).toContain(
+    '2 cores of another processor or 2 cores of a processor',
+  )
 })
 
 function rounds(cpuUs: number, baseline: string = goalBaseline): Run[] {

@@ -1,8 +1,6 @@
-import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { statementCounter } from '../src/jobs/counting-proxy.ts'
-import { jobsPage, jobsSummary } from '../src/jobs/jobs-page.ts'
-import { savedJobs } from '../src/report.ts'
+import { largeTenant, TenantLedger } from '../src/jobs/tenant-ledger.ts'
 
 const message = (type: string, body: string): string =>
   `${type}\0\0\0${String.fromCharCode(4 + body.length)}${body}`
@@ -31,8 +29,18 @@ it.each(['postgres', 'redis'] as const)(
   },
 )
 
-it('the pages show the saved job results, as `npm run bench -- --render` writes them', () => {
-  const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8')
-  expect(read('../README.md')).toContain(jobsPage(savedJobs()))
-  expect(read('../../docs/start/comparison.md')).toContain(jobsSummary(savedJobs()))
+it('a tenant may run as many jobs at once as its limit, but no more, and none twice', () => {
+  const ledger = new TenantLedger()
+  const span = (startNs: bigint) => ({
+    id: ledger.large.reserve(1),
+    tenant: largeTenant,
+    startNs,
+    endNs: startNs + 50n,
+  })
+  ledger.record([0n, 1n, 2n, 3n, 50n].map(span))
+  expect(() => ledger.assertLimits()).not.toThrow()
+  const fifth = span(4n)
+  ledger.record([fifth])
+  expect(() => ledger.assertLimits()).toThrow('5 jobs of the tenant large ran at once')
+  expect(() => ledger.record([fifth])).toThrow('handled twice')
 })

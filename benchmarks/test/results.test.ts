@@ -1,15 +1,15 @@
+import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { casesWithBaseline, comparedWith, tableCases } from '../src/cases.ts'
-import { chartOf } from '../src/chart.ts'
+import { casesWithBaseline, comparedWith } from '../src/cases.ts'
 import { goalLines } from '../src/goal-table.ts'
 import { casesOfGoal, checkGoals, type GoalResult, goals, isFailure } from '../src/goals.ts'
-import { headlinePage, headlineSummary } from '../src/headline.ts'
 import { JobLedger } from '../src/jobs/job-ledger.ts'
-import { jobsPage } from '../src/jobs/jobs-page.ts'
+import { partSection } from '../src/pages/part-tables.ts'
+import { renderedPages } from '../src/pages/render.ts'
+import { casesOfPart, parts } from '../src/parts.ts'
 import { runWork } from '../src/run-work.ts'
 import { scheduleOf } from '../src/schedule.ts'
 import { type CaseResult, median } from '../src/statistics.ts'
-import { resultsPage } from '../src/table.ts'
 
 const machine = {
   date: '2026-12-18T10:00:00Z',
@@ -34,7 +34,7 @@ describe('goals', () => {
     checkGoals(results).find(({ goal }) => goal.title.startsWith(title)) as GoalResult
   const againstNats = (ours: number | number[], theirs: number | number[] = 100): GoalResult =>
     checked(
-      'requests, HTTP/2 ÷ NATS',
+      'requests on loopback, HTTP/2 ÷ NATS',
       result('h2-request-64', ours),
       result('nats-tls-request-64', theirs),
     )
@@ -80,10 +80,18 @@ describe('goals', () => {
     expect(isFailure(unmeasured, new Set(['h2-request-64']))).toBe(false)
   })
 
+  it('can each be measured by one part', () => {
+    for (const goal of goals) {
+      const needed = casesOfGoal(goal).filter((name) => !name.startsWith('baseline-'))
+      const isCovered = parts.some((part) => needed.every((one) => casesOfPart(part).includes(one)))
+      expect(isCovered, goal.title).toBe(true)
+    }
+  })
+
   it('name cases that exist, and whose rounds are interleaved at least five times', () => {
     const cases = casesWithBaseline('/release')
     const names = new Set(cases.map(({ name }) => name))
-    const named = [...goals.flatMap(casesOfGoal), ...tableCases]
+    const named = [...goals.flatMap(casesOfGoal), ...parts.flatMap(casesOfPart)]
     expect(named.filter((name) => !names.has(name))).toEqual([])
     for (const goal of goals) {
       const compared = cases.filter(({ name }) => casesOfGoal(goal).includes(name))
@@ -94,14 +102,17 @@ describe('goals', () => {
   })
 })
 
-it('the headline shows results from the link, and never substitutes those from loopback', () => {
-  const loopback = [result('h2-request-64', 400_000), result('quic-request-64', 400_000)]
-  const cases = [...loopback, result('auto-mtu1500-request-64', 123_000)]
-  for (const render of [headlineSummary, headlinePage]) {
-    expect(render({ machine, cases })).toContain('123,000')
-    expect(render({ machine, cases })).not.toContain('400,000')
-    expect(render({ machine, cases: loopback })).toContain('Not measured')
-  }
+it('the pages show the saved results, as `npm run bench -- --render` writes them', () => {
+  for (const [file, text] of renderedPages()) expect(readFileSync(file, 'utf8'), file).toBe(text)
+})
+
+it('the table of the link never substitutes results from loopback, and names its run', () => {
+  const cases = [result('h2-request-64', 400_000), result('auto-mtu1500-request-64', 123_000)]
+  const page = partSection('link', { machine, cases })
+  expect(page).toContain('123,000')
+  expect(page).not.toContain('400,000')
+  expect(page).toContain('at commit abcdef01, on 2 cores of a processor')
+  expect(partSection('link', undefined)).toContain('Not measured')
 })
 
 it('a typed request is compared with an untyped one of the same object and with an earlier version', () => {
@@ -110,28 +121,17 @@ it('a typed request is compared with an untyped one of the same object and with 
   )
 })
 
-it('chart and table show each product that was measured, and no other', () => {
-  const results = [result('h2-request-64', 400_000), result('redis-request-64', 59_000)]
-  const page = resultsPage({ machine, cases: results })
-  for (const text of [chartOf(results), page]) {
-    expect(text).toContain('Nodosum, HTTP/2')
-    expect(text).toContain('Redis')
-    expect(text).not.toContain('NATS')
-  }
-  expect(page).toContain('400,000')
-})
-
-it('the jobs table shows the measured queues, and only their ratios', () => {
+it('the jobs table shows the measured queues, only their ratios, and a missed floor', () => {
   const cases = [result('postgres-jobs', 9_000), result('bullmq-jobs', 10_000)]
-  const page = jobsPage({ machine, cases })
+  const page = partSection('jobs', { machine, cases })
   expect(page).toContain('| BullMQ on Redis | 10,000 |')
-  expect(page).toMatch(/PostgreSQL ÷ BullMQ on Redis \| 0\.900 \([^|]*\|$/m)
+  expect(page).toMatch(/PostgreSQL ÷ BullMQ on Redis \| 0\.900 \(.*at least 1\.2: \*\*missed/)
   expect(page).not.toMatch(/pg-boss|NATS/)
 })
 
 it('schedules are judged too, and a cost that has only an aim is never missed', () => {
   const cases = [result('stored-schedules-due', 16), result('declared-schedules-idle', 20)]
-  expect(jobsPage({ machine, cases })).toMatch(/have started \| 16\.00 /)
+  expect(partSection('schedules', { machine, cases })).toMatch(/have started \| 16\.00 /)
   const lines = goalLines(checkGoals(cases))
   expect(lines).toMatch(/^MISSED .*have started = 16\.00 .*at most 15/m)
   expect(lines).toMatch(/^met .*declared schedules = 20\.00 .*floor none; aim 1: needs 95 % less/m)

@@ -1,4 +1,4 @@
-/** `npm run bench -- --everyday` and `--render`. */
+/** `npm run bench -- --everyday`, and the fit of `--render`. */
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -8,7 +8,7 @@ import { goalLines } from '../goal-table.ts'
 import { casesOfGoal, goalBaseline, isFailure } from '../goals.ts'
 import { machine } from '../machine.ts'
 import { buildPackages, installPeers } from '../prepare.ts'
-import { saveEveryday } from '../report.ts'
+import { saveSparseCosts } from '../report.ts'
 import { calibrationSamples, errorOf, fitSparseCosts } from './capacity-fit.ts'
 import { type EverydayCase, everydayCases, everydaySubjects } from './cases.ts'
 import { checkEverydayGoals, everydayGoals, roundsNeeded } from './goals.ts'
@@ -106,12 +106,12 @@ function lineOf({ case: name, subject, figures, failure }: Run): string {
   return `${name.padEnd(12)} ${subject.padEnd(9)} ${values.join(', ')}`
 }
 
-/** Writes the tables and the calculator's coefficients from the saved runs. */
-export function renderEveryday(): void {
+/** Writes the calculator's coefficients from the saved runs, and prints their goals. */
+export function fitEveryday(): void {
   const runs = savedRuns()
   const samples = calibrationSamples(runs)
   const costs = fitSparseCosts(samples)
-  saveEveryday(runs, costs)
+  saveSparseCosts(costs)
   console.log(goalLines(checkEverydayGoals(runs)))
   for (const sample of samples) {
     const verdict = Number.isNaN(sample.busy)
@@ -119,7 +119,4 @@ export function renderEveryday(): void {
       : `nodosum capacity is off by ${Math.round(100 * errorOf(sample, costs))} %`
     console.log(`${sample.name}: ${verdict}`)
   }
-  console.log(
-    'Wrote both READMEs and sparse-costs.json. Run `npm run reference` for docs/capacity.md.',
-  )
 }

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Machine } from '../machine.ts'
-import type { EverydayCase } from './cases.ts'
+import { type EverydayCase, everydaySubjects } from './cases.ts'
 
 /** CPU time and packets are per call. */
 export type Figure =
@@ -61,14 +61,14 @@ export function runsOf(runs: readonly Run[], name: string, subject: string): Run
   return own.filter(({ version }) => version === own.at(-1)?.version)
 }
 
-/** For each processor, the rounds of the latest code that ran on it. The processor that was measured last comes first. */
-export function latestByProcessor(runs: readonly Run[]): Run[][] {
-  return [...Map.groupBy(runs.toReversed(), ({ machine }) => machine.cpu).values()].map((own) => {
-    const latest = own.find(({ subject }) => subject === 'nodosum')?.version
-    const isOlder = ({ subject, version }: Run): boolean =>
-      subject === 'nodosum' && version !== latest
-    const olderRounds = new Set(own.filter(isOlder).map(({ round }) => round))
-    return own.filter(({ round }) => !olderRounds.has(round)).reverse()
+/** The latest measurement of each case: all rounds of its latest code, on the processor that it last ran on. */
+export function latestRuns(runs: readonly Run[]): Run[] {
+  return [...Map.groupBy(runs, (run) => run.case)].flatMap(([name, own]) => {
+    const ours = runsOf(own, name, 'nodosum')
+    const older = own.filter((run) => run.subject === 'nodosum' && !ours.includes(run))
+    const olderRounds = new Set(older.map(({ round }) => round))
+    const current = own.filter(({ round }) => !olderRounds.has(round))
+    return everydaySubjects.flatMap((subject) => runsOf(current, name, subject))
   })
 }
 

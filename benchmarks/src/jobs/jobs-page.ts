@@ -1,102 +1,56 @@
-/** Renders the results of `--jobs`. What was not measured has no row. */
-import { goalTable } from '../goal-table.ts'
-import { checkGoals, isJobGoal } from '../goals.ts'
-import type { CaseResult, Report } from '../statistics.ts'
-import { markdownTable, runText } from '../table.ts'
+/** Renders the results of the job queues. What was not measured has no row. */
+import type { CaseResult } from '../statistics.ts'
+import { type Column, caseTable, figureText } from '../table.ts'
 import { jobSubjects } from './job-subjects.ts'
 
-/** The tables of the benchmarks' README. */
-export function jobsPage(report: Report): string {
-  const { machine, cases } = report
-  const sparse = rowsOf(report, { 'sparse-jobs': '', 'sparse-id-jobs': ', own ids' }, sparseCellsOf)
-  const sparseHeads = [
-    '20 single jobs/s',
-    'rounds',
-    'statements per job: net',
-    'total',
-    'CPU per job, µs: three nodes',
-    'server',
-    'enqueue to start, ms: p50',
-    'p99',
-    'added round trip, ms',
-  ]
-  return [
-    `Medians of ${cases[0]?.rounds.length} interleaved rounds, ${runText(machine)}.`,
-    markdownTable(
-      ['', 'jobs/s', 'range', 'CPU per job, µs: producer', 'both workers', 'server'],
-      rowsOf(report, { jobs: '', 'bulk-jobs': ', bulk enqueue' }, cellsOf),
-    ),
-    ...(sparse.length === 0 ? [] : [markdownTable(sparseHeads, sparse)]),
-    goalTable(
-      checkGoals(cases).filter(({ goal, status }) => isJobGoal(goal) && status !== 'not measured'),
-    ),
-  ].join('\n\n')
+const meta = (head: string, ...keys: readonly string[]): Column => ({
+  head,
+  cell: (result) => figureText(keys.reduce((sum, key) => sum + Number(result.meta[key]), 0)),
+})
+const median = (head: string): Column => ({ head, cell: (result) => figureText(result.median) })
+
+export function jobsTable(cases: readonly CaseResult[]): string {
+  return caseTable(cases, titlesOf({ jobs: '', 'bulk-jobs': ', bulk enqueue' }), [
+    median('jobs/s'),
+    { head: 'range', cell: ({ min, max }) => `${figureText(min)} to ${figureText(max)}` },
+    meta('CPU per job, µs: producer', 'producerCpuUsPerJob'),
+    meta('both workers', 'worker1CpuUsPerJob', 'worker2CpuUsPerJob'),
+    meta('server', 'serverCpuUsPerJob'),
+  ])
 }
 
-/** The table of the project's README. */
-export function jobsSummary({ cases }: Report): string {
+export function singleJobsTable(cases: readonly CaseResult[]): string {
+  return caseTable(cases, titlesOf({ 'sparse-jobs': '', 'sparse-id-jobs': ', own ids' }), [
+    median('statements per job: net'),
+    meta('total', 'totalStatementsPerJob'),
+    meta('CPU per job, µs: in all', 'cpuUsPerMessage'),
+    meta("the server's part", 'serverCpuUsPerJob'),
+    meta('enqueue to start, ms: p50', 'p50Ms'),
+    meta('p99', 'p99Ms'),
+    meta('added round trip, ms', 'roundTripMs'),
+  ])
+}
+
+/** The table of the manual's comparison. */
+export function jobsSummary(cases: readonly CaseResult[]): string {
   const subjects = ['postgres', 'sqlite', 'bullmq', 'bullmq-postgres', 'graphile-worker', 'pg-boss']
-  const column = (head: string, work: string, cellOf: (result: CaseResult) => string) => ({
-    head,
-    cells: subjects.map((subject) => {
-      const result = cases.find((one) => one.case === `${subject}-${work}`)
-      return result === undefined ? '' : cellOf(result)
-    }),
-  })
-  const columns = [
-    column('peak jobs/s', 'jobs', ({ median }) => format(median)),
-    column('with bulk enqueue', 'bulk-jobs', ({ median }) => format(median)),
-    column('at 20 jobs/s: CPU per job, µs', 'sparse-jobs', ({ meta }) =>
-      format(meta.cpuUsPerMessage),
-    ),
-    column('enqueue to start, p50 / p99, ms', 'sparse-jobs', ({ meta }) =>
-      [meta.p50Ms, meta.p99Ms].map(formatTenths).join(' / '),
-    ),
-  ].filter(({ cells }) => cells.some(Boolean))
-  return markdownTable(
-    ['', ...columns.map(({ head }) => head)],
-    subjects.map((subject, at) => [
-      jobSubjects[subject]?.title ?? subject,
-      ...columns.map(({ cells }) => cells[at] ?? ''),
-    ]),
+  const titles = Object.fromEntries(
+    subjects.map((name) => [name, jobSubjects[name]?.title ?? name]),
   )
+  return caseTable(cases, titles, [
+    { ...median('peak jobs/s'), work: 'jobs' },
+    { ...median('with bulk enqueue'), work: 'bulk-jobs' },
+    { ...meta('at 20 jobs/s: CPU per job, µs', 'cpuUsPerMessage'), work: 'sparse-jobs' },
+    { ...meta('enqueue to start, ms: p50', 'p50Ms'), work: 'sparse-jobs' },
+    { ...meta('p99', 'p99Ms'), work: 'sparse-jobs' },
+  ])
 }
 
 /** @param works what each workload adds to the title of its subject */
-function rowsOf(
-  { cases, baseline }: Report,
-  works: Readonly<Record<string, string>>,
-  cells: (result: CaseResult) => string[],
-): string[][] {
-  const rowOf = (name: string, title: string): string[][] =>
-    cases.filter((one) => one.case === name).map((result) => [title, ...cells(result)])
-  return Object.entries(jobSubjects).flatMap(([subject, { title }]) =>
-    Object.entries(works).flatMap(([work, suffix]) => [
-      ...rowOf(`${subject}-${work}`, title + suffix),
-      ...rowOf(`baseline-${subject}-${work}`, `the same at commit ${baseline}`),
-    ]),
+function titlesOf(works: Readonly<Record<string, string>>): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(jobSubjects).flatMap(([subject, { title }]) =>
+      Object.entries(works).map(([work, suffix]) => [`${subject}-${work}`, title + suffix]),
+    ),
   )
-}
-
-function cellsOf({ min, median, max, meta }: CaseResult): string[] {
-  const workersUs = (meta.worker1CpuUsPerJob ?? 0) + (meta.worker2CpuUsPerJob ?? 0)
-  const cpuUs = [meta.producerCpuUsPerJob, workersUs, meta.serverCpuUsPerJob]
-  return [format(median), `${format(min)} to ${format(max)}`, ...cpuUs.map(format)]
-}
-
-function sparseCellsOf({ rounds, median, meta }: CaseResult): string[] {
-  return [
-    String(rounds.length),
-    ...[median, meta.totalStatementsPerJob].map(formatTenths),
-    ...[meta.nodesCpuUsPerJob, meta.serverCpuUsPerJob].map(format),
-    ...[meta.p50Ms, meta.p99Ms, meta.roundTripMs].map(formatTenths),
-  ]
-}
-
-function format(value: number | undefined): string {
-  return value === undefined ? '' : Math.round(value).toLocaleString('en')
-}
-
-function formatTenths(value: number | undefined): string {
-  return value?.toFixed(1) ?? ''
 }

@@ -89,8 +89,8 @@ export class TenantCluster {
     const fromNs = process.hrtime.bigint()
     await this.#tell({ command: 'enqueue-small', firstId: small.reserve(count), count })
     await this.#until("the small tenants' jobs have run", async () => small.pending === 0)
-    const endsNs = spans.filter(({ tenant }) => tenant !== largeTenant).map(({ endNs }) => endNs)
-    const seconds = Number(endsNs.reduce((a, b) => (a > b ? a : b)) - fromNs) / 1e9
+    const own = spans.filter(({ tenant, endNs }) => tenant !== largeTenant && endNs > fromNs)
+    const seconds = Math.max(...own.map(({ endNs }) => Number(endNs - fromNs))) / 1e9
     return { value: seconds, seconds, count, cpuUs: 0, more: {} }
   }
 

@@ -1,8 +1,6 @@
-/** Renders the results of `--redis`. */
-import { goalTable } from '../goal-table.ts'
-import { checkGoals, isRedisGoal } from '../goals.ts'
-import type { CaseResult, Report } from '../statistics.ts'
-import { markdownTable, runText } from '../table.ts'
+/** Renders the results beside Redis. */
+import type { CaseResult } from '../statistics.ts'
+import { markdownTable } from '../table.ts'
 
 const titles: Readonly<Record<string, string>> = {
   'nodosum-publish-bytes': '**plain publish, Nodosum**',
@@ -15,21 +13,19 @@ const titles: Readonly<Record<string, string>> = {
   'redis-tls-rate-limit': 'rate-limit increment, Redis',
 }
 
-export function redisPage({ machine, cases }: Report): string {
+export function redisTable(cases: readonly CaseResult[]): string {
   const rows = Object.entries(titles).flatMap(([name, title]) =>
     cases.filter((one) => one.case === name).map((result) => [title, ...cellsOf(result)]),
   )
   const residentMiB = cases.find((one) => one.case === 'nodosum-subscriptions')?.meta.residentMiB
   return [
-    `Medians of ${cases[0]?.rounds.length} interleaved rounds, ${runText(machine)}.`,
     markdownTable(
       ['', 'per second', 'range', 'CPU each, µs: three servers', 'Redis', 'clients'],
       rows,
     ),
-    goalTable(checkGoals(cases).filter(({ goal }) => isRedisGoal(goal))),
     ...(residentMiB === undefined
       ? []
-      : [`The subscriptions add ${Math.round(residentMiB)} MiB of resident memory.`]),
+      : [`100,000 subscriptions add ${Math.round(residentMiB)} MiB of resident memory.`]),
   ].join('\n\n')
 }
 

@@ -1,4 +1,5 @@
 /** Generates `docs/capacity.md` from the formulas of `nodosum capacity`. */
+
 import {
   busyMax,
   capacityOf,
@@ -11,6 +12,7 @@ import {
   sparseCosts,
   type Transport,
 } from '../../../apps/cli/src/capacity/constants.ts'
+import measurements from '../../../apps/cli/src/capacity/measurements.json' with { type: 'json' }
 
 const sizes = [3, 10, 20, 50, 100, 200, 500, 1_000]
 const loads = [1_000, 10_000, 100_000, 1_000_000]
@@ -116,12 +118,13 @@ The estimate describes a cluster without [hubs](production/topology.md#hubs).
 
 ## Resources per process
 
-The table assumes all-to-all traffic, with each process sending 100 requests and 500 messages of 512 bytes per second. An idle process uses
-${short(corePercent)} % of a core and ${short(bytesPerS)} bytes per second.
+The table assumes all-to-all traffic, with each process sending 100 requests and 500 messages of 512 bytes per second. An idle process sends
+${short(bytesPerS)} bytes per second. The estimate allows it ${short(corePercent)} % of a core, which it uses in its first seconds after connecting; [later it uses less](../benchmarks/RESULTS.md#at-rest-and-at-start).
 
 ${sizingTable()}
 
-The memory column is for an idle process. When handlers or peers are slow, buffers fill up to their limits, which the
+The memory column is an estimate for an idle process, from commit ${measurements.machine.commit.slice(0, 8)}; [the benchmarks](../benchmarks/RESULTS.md#clusters-of-up-to-100-nodes) have the latest measurement.
+When handlers or peers are slow, buffers fill up to their limits, which the
 command prints. Allow for them in a container's memory limit.
 
 ## Processes per load
@@ -148,7 +151,7 @@ ${constantsTable()}
 
 Sparse calls cost more, because they find caches and code cold. So w counts at least
 ${sparseCostsText()}. These coefficients are fitted to
-[everyday traffic](../benchmarks/README.md#everyday-traffic) with objects of 1 KB, including the runs in which calls failed.
+[everyday traffic](../benchmarks/RESULTS.md#everyday-traffic) with objects of 1 KB, including the runs in which calls failed.
 A test keeps the CPU estimate for HTTP/2 within 30 % of those results. All constants and those runs come from a 2 GHz Xeon, and a newer processor may need half the time.
 
 \`node bootstrap.mjs node -C nodosum-source benchmarks/src/capacity-trial.ts 10 50 100\` checks the formulas against real clusters of those

@@ -23,7 +23,7 @@ environment variable overrides both. Nodes with different profiles work together
 
 Up to \`connectAheadMax\` nodes (128, or 64 with \`large\`), each node connects with all others. In larger clusters a connection opens with
 the first message ([why](decisions/0038-connections-open-when-needed.md)). Every connection costs [memory](capacity.md#formulas) and keep-alives,
-so even [an idle node](../benchmarks/README.md#at-rest-and-at-start) costs more in a larger cluster. Membership has the same parameters at
+so even [an idle node](../benchmarks/RESULTS.md#at-rest-and-at-start) costs more in a larger cluster. Membership has the same parameters at
 every size ([why](decisions/0008-membership-parameters.md)).
 
 With \`large\`, a process accepts 999 connections at once. That is no promise that a cluster of that size

@@ -7,6 +7,7 @@ import type { SourceTree } from './source-tree.ts'
 
 const ledgerFile = 'docs/readiness.yaml'
 export const ledgerPage = 'docs/readiness.md'
+export const readmePage = 'README.md'
 
 interface Row {
   readonly id: string
@@ -89,7 +90,27 @@ export function readinessProblems(tree: SourceTree): Problem[] {
   if (page !== renderLedger(parsed.data)) {
     problems.push({ file: ledgerPage, message: 'is out of date; run `npm run readiness`' })
   }
+  const readme = tree.files.includes(readmePage) ? tree.read(readmePage) : undefined
+  if (readme !== undefined && !readme.includes(readmeClaim(parsed.data))) {
+    const message = `must say "${readmeClaim(parsed.data)}"; run \`npm run readiness\``
+    problems.push({ file: readmePage, message })
+  }
   return problems
+}
+
+function readmeClaim(ledger: Ledger): string {
+  const done = ledger.requirements.filter(({ status }) => status === 'done').length
+  const verdicts = verdictsOf(ledger)
+  const met = verdicts.filter(({ isMet }) => isMet).length
+  return `meets ${done} of ${ledger.requirements.length} requirements and ${met} of ${verdicts.length} conditions`
+}
+
+/** Updates the figures that the project's README quotes. */
+export function renderReadme(readme: string, ledger: Ledger): string {
+  return readme.replace(
+    /meets \d+ of \d+ requirements and \d+ of \d+ conditions/,
+    readmeClaim(ledger),
+  )
 }
 
 function exists(tree: SourceTree, path: string): boolean {

@@ -1,13 +1,20 @@
 /**
- * `npm run readiness`: writes docs/readiness.md, and fails if a row cites evidence that does not exist.
+ * `npm run readiness`: writes docs/readiness.md and the README's figures, and fails if a row cites evidence that does not exist.
  * `--run` also runs the test files that readiness.yaml and threats.yaml cite, and fails unless all their
  * tests pass.
  */
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { ledgerPage, readinessProblems, readLedger, renderLedger } from './readiness-ledger.ts'
+import {
+  ledgerPage,
+  readinessProblems,
+  readLedger,
+  readmePage,
+  renderLedger,
+  renderReadme,
+} from './readiness-ledger.ts'
 import { formatProblem } from './rule.ts'
 import { SourceTree } from './source-tree.ts'
 import { run } from './stage.ts'
@@ -20,6 +27,8 @@ const { values } = parseArgs({ options: { run: { type: 'boolean', default: false
 const ledger = readLedger(new SourceTree(root))
 const rows = ledger.requirements
 writeFileSync(join(root, ledgerPage), renderLedger(ledger))
+const readme = join(root, readmePage)
+writeFileSync(readme, renderReadme(readFileSync(readme, 'utf8'), ledger))
 const problems = readinessProblems(new SourceTree(root)).map(formatProblem)
 
 const threats = readThreats(new SourceTree(root)).flatMap((attacker) => attacker.threats)

@@ -3,7 +3,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { readinessProblems, readLedger, renderLedger } from '../src/readiness-ledger.ts'
+import {
+  readinessProblems,
+  readLedger,
+  renderLedger,
+  renderReadme,
+} from '../src/readiness-ledger.ts'
 import {
   checkParts,
   compileErrors,
@@ -53,6 +58,18 @@ describe('the readiness ledger', () => {
     'docs: [docs/nothing.md]',
   ])('rejects the invalid evidence %s', (evidence) => {
     expect(problems(row(`  status: done\n  ${evidence}\n`))).toHaveLength(1)
+  })
+
+  it("rejects a README whose figures are not the ledger's, and corrects them", () => {
+    const files = { 'docs/readiness.yaml': ledger(row('  status: open\n')) }
+    const parsed = readLedger(fixtureTree(files))
+    const filesAtFault = (readme: string): string[] =>
+      readinessProblems(
+        fixtureTree({ ...files, 'docs/readiness.md': renderLedger(parsed), 'README.md': readme }),
+      ).map(({ file }) => file)
+    const stale = 'It meets 1 of 1 requirements and 0 of 0 conditions.'
+    expect(filesAtFault(stale)).toEqual(['README.md'])
+    expect(filesAtFault(renderReadme(stale, parsed))).toEqual([])
   })
 
   it('rejects a sign-off that rests on an unknown row', () => {
