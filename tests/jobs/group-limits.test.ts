@@ -167,6 +167,22 @@ describe.each(['one store in memory', 'PostgreSQL'])('on %s', (kind) => {
     expect(most.acme).toBe(7)
   })
 
+  it('refreshOptions raises the limit of a backlog', async () => {
+    const { web, run, add, starts, most } = await tenants(kind)
+    await add('acme', 12)
+    await starts(2)
+    const waiting = { state: 'waiting' } as const
+    await expect(run(web.jobs.retryAll(imports, waiting))).rejects.toMatchObject(
+      coded('CONFIG_INVALID'),
+    )
+    await expect.poll(async () => (await run(web.jobs.list(waiting))).jobs).toHaveLength(10)
+    await run(web.jobs.retryAll(importsWith(7), { ...waiting, refreshOptions: true }))
+    await starts(7)
+    await add('other', 1)
+    await starts(8)
+    expect(most.acme).toBe(7)
+  })
+
   it('the jobs of a stored schedule count', async () => {
     const { web, run, add, starts, started, running } = await tenants(kind)
     await add('acme', 2)
@@ -195,6 +211,20 @@ describe.each(['one store in memory', 'PostgreSQL'])('on %s', (kind) => {
     expect([check()?.status, check()?.detail]).toEqual(['ok', '1 application'])
     if (kind === 'PostgreSQL') expect(await ageOf()).toBe(0)
   })
+})
+
+it('a limited backlog gives notice before it expires', async () => {
+  const { cluster, web, add, starts } = await tenants('one store in memory')
+  const problems = async (days: number) => {
+    await cluster.skip(days * 86_400_000)
+    await cluster.advance(30_000)
+    const all = web.health().checks.flatMap((check) => check.problems ?? [])
+    return all.map(({ detail }) => detail).filter((detail) => detail.includes('expiry'))
+  }
+  await add('acme', 20)
+  await starts(2)
+  expect(await problems(4)).toEqual([])
+  expect(await problems(1.5)).toEqual([expect.stringContaining('groupConcurrencyMax')])
 })
 
 describe('on PostgreSQL', () => {

@@ -252,8 +252,8 @@ export interface Jobs extends JobLookups, JobOverview {
   /** Runs jobs now, and resolves with their count. Default: the `retrying` and the `dead` ones. */
   retryAll(
     queue: JobQueue,
-    options?: BulkOptions<'retrying' | 'dead' | 'delayed'> & {
-      /** Gives these jobs, and the queue's stored schedules, the contract's current options. A call's own options stay. */
+    options?: BulkOptions<'retrying' | 'dead' | 'delayed' | 'waiting'> & {
+      /** Gives these jobs, and the queue's stored schedules, the contract's current options. A call's own options stay. The state `waiting` requires this. */
       readonly refreshOptions?: boolean | undefined
     },
   ): Promise<number>

@@ -113,7 +113,9 @@ export class QueueControl {
     const call = `jobs.${verb}(queue, options)`
     const names = queueOf(call, queue)
     const { application, method } = names
-    const states = callChoice(...new Set([...defaultStates[verb], 'delayed']))
+    // Waiting jobs are due already, but may need new options, such as a higher limit for their group.
+    const others = options?.refreshOptions ? ['delayed', 'waiting'] : ['delayed']
+    const states = callChoice(...new Set([...defaultStates[verb], ...others]))
     checkCallOptions(
       call,
       options,
