@@ -38,13 +38,15 @@ async function tenants(kind: string, { handle, options, prepare }: Setup = {}) {
   await prepare?.(schema)
   const started: string[] = []
   const attempts: number[] = []
+  const nodes: string[] = []
   const running = new Map<string, () => void>()
   const most: Record<string, number> = {}
-  const handler = async (name: string, context: JobContext<never>) => {
+  const handlerOf = (node: string) => async (name: string, context: JobContext<never>) => {
     const [tenant = ''] = name.split(' ')
     const { promise, resolve } = Promise.withResolvers<void>()
     started.push(name)
     attempts.push(context.attempt)
+    nodes.push(node)
     running.set(name, resolve)
     const count = [...running.keys()].filter((one) => one.startsWith(`${tenant} `)).length
     most[tenant] = Math.max(most[tenant] ?? 0, count)
@@ -60,7 +62,8 @@ async function tenants(kind: string, { handle, options, prepare }: Setup = {}) {
     options: (id) => ({
       ...options,
       ...(pool && { store: postgresStore(pool, { schema, migrate: prepare === undefined }) }),
-      applications: id === 'web' ? [] : [imports.implement({ page: handler, image: handler })],
+      applications:
+        id === 'web' ? [] : [imports.implement({ page: handlerOf(id), image: handlerOf(id) })],
     }),
   })
   onTestFinished(async () => {
@@ -71,7 +74,7 @@ async function tenants(kind: string, { handle, options, prepare }: Setup = {}) {
   const run = <Value>(work: Promise<Value>) => cluster.run(work)
   const until = (what: string, test: () => boolean) => cluster.until(what, test)
   return {
-    ...{ cluster, web, run, until, schema, started, attempts, running, most },
+    ...{ cluster, web, run, until, schema, started, attempts, nodes, running, most },
     add: (group: string, count: number, given = {}) =>
       run(web.enqueueMany(imports.page, numbered(group, count), { group, ...given })),
     starts: (count: number) => until(`${count} jobs have started`, () => started.length >= count),
@@ -141,6 +144,51 @@ describe.each(['one store in memory', 'PostgreSQL'])('on %s', (kind) => {
     await run(web.deadLetters.replay({ perSecond: 1_000 }))
     await until('all are done', () => done.size === 60)
     expect(most.acme).toBe(2)
+  })
+
+  it('runNow keeps a waiting job in its place, and a job that postpones itself goes behind', async () => {
+    const gates = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+    const { web, run, add, starts, started } = await tenants(kind, {
+      handle: async (name, context) => {
+        await gates[['acme 0', 'acme 1'].indexOf(name)]?.promise
+        if (name === 'acme 0' && !started.includes('acme 1')) context.postpone(1)
+      },
+    })
+    // Only a poll starts a delayed job, and it has then made all due jobs ready.
+    const poll = async () => {
+      const count = started.length
+      await run(web.enqueue(imports.page, 'poll', { delayMs: 50 }))
+      await starts(count + 1)
+    }
+    const [, , third] = await add('acme', 5, { groupConcurrencyMax: 1 })
+    await starts(1)
+    await run(web.jobs.runNow(third?.messageId as string))
+    await poll()
+    gates[0]?.resolve()
+    await starts(3)
+    await poll()
+    gates[1]?.resolve()
+    await starts(8)
+    expect(started.join()).toBe('acme 0,poll,acme 1,poll,acme 2,acme 3,acme 4,acme 0')
+  })
+
+  it('a job that a deploy interrupts keeps its place in its group', async () => {
+    const polled = Promise.withResolvers<void>()
+    const { cluster, web, run, add, starts, started, nodes } = await tenants(kind, {
+      handle: async (name, { draining }) => {
+        if (name === 'poll') return polled.resolve()
+        // The next job may start before a poll has made the interrupted one ready.
+        if (started.length > 1) return await polled.promise
+        await new Promise((end) => draining.addEventListener('abort', end))
+        draining.throwIfAborted()
+      },
+    })
+    await add('acme', 4, { groupConcurrencyMax: 1 })
+    await starts(1)
+    await run(cluster.node(nodes[0] as string).drain())
+    await run(web.enqueue(imports.page, 'poll', { delayMs: 600 }))
+    await starts(6)
+    expect(started.slice(-2)).toEqual(['acme 2', 'acme 3'])
   })
 
   it('a paused method does not stall its tenant', async () => {
@@ -304,7 +352,7 @@ describe('on PostgreSQL', () => {
     const { pool } = await postgres()
     const { web, schema, add, starts } = await tenants('PostgreSQL', {
       prepare: (name) =>
-        pool.query(`ALTER TABLE ${name}.messages DROP group_key, DROP group_max, DROP blocked_until_ms;
+        pool.query(`ALTER TABLE ${name}.messages DROP group_key, DROP group_max, DROP group_place, DROP blocked_until_ms;
           DELETE FROM ${name}.migrations WHERE number = 10`),
     })
     await expect(add('acme', 1)).rejects.toThrow(/requires migration 10/)

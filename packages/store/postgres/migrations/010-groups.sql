@@ -27,9 +27,9 @@ SET LOCAL lock_timeout = '100ms';
     IF EXISTS (SELECT FROM nodosum.migrations WHERE number = 10) THEN EXIT migration; END IF;
   END IF;
   IF NOT (EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass('nodosum.messages') AND attname = 'blocked_until_ms')) THEN
-  -- A hash of the job's group, its groupConcurrencyMax, and the due time that it got when that limit blocked it.
+  -- A hash of the job's group, its groupConcurrencyMax, its place in the group, and the due time that it got when it was blocked.
   ALTER TABLE nodosum.messages ADD IF NOT EXISTS group_key text COLLATE "C",
-    ADD IF NOT EXISTS group_max int, ADD IF NOT EXISTS blocked_until_ms bigint;
+    ADD IF NOT EXISTS group_max int, ADD IF NOT EXISTS group_place bigint, ADD IF NOT EXISTS blocked_until_ms bigint;
   END IF;
   IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass('nodosum.messages') AND attname = 'blocked_until_ms')
     AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = to_regclass('nodosum.messages')
@@ -39,7 +39,7 @@ SET LOCAL lock_timeout = '100ms';
         AND indrelid = to_regclass('nodosum.messages') AND NOT indisvalid) THEN
       DROP INDEX nodosum.messages_group_idx;
     END IF;
-    CREATE INDEX ON nodosum.messages (cluster, (CASE WHEN running THEN 0 WHEN due_ms = 0 THEN 1 WHEN due_ms = blocked_until_ms THEN 2 END), application, group_key, route, (-priority), coalesce(run_at_ms, accepted_ms), position) WHERE group_key IS NOT NULL;
+    CREATE INDEX ON nodosum.messages (cluster, (CASE WHEN running THEN 0 WHEN due_ms = 0 THEN 1 WHEN due_ms = blocked_until_ms THEN 2 END), application, group_key, route, priority DESC, coalesce(group_place, greatest(position, turn))) WHERE group_key IS NOT NULL;
   END IF;
   INSERT INTO nodosum.migrations (number, name) VALUES (1, 'tables'), (10, 'groups') ON CONFLICT DO NOTHING;
   EXIT migration;

@@ -4,7 +4,7 @@
  * A job beyond its limit is blocked: it gets a due time some minutes ahead, which hides it from claims, and
  * `blocked_until_ms` gets the same value. Whatever else changes the due time thus also ends the block, in any release.
  */
-import { groupOrderOf, groupStageSql, groupStages } from './online-indexes.ts'
+import { groupPlaceSql, groupStageSql, groupStages } from './online-indexes.ts'
 import { blockedUntilSql, inIndexOrder, placeColumns } from './postgres-sql.ts'
 
 export type GroupSql = Readonly<Record<'block' | 'fill' | 'blockedGroups', string>>
@@ -12,8 +12,8 @@ export type GroupSql = Readonly<Record<'block' | 'fill' | 'blockedGroups', strin
 /** Bounds one statement. The next claim blocks the rest of a longer backlog. */
 const blockedRowsMax = 10_000
 
-const order = groupOrderOf('')
-const orderColumns = 'priority, run_at_ms, accepted_ms, position'
+const order = `priority DESC, ${groupPlaceSql}`
+const orderColumns = `position, priority, ${groupPlaceSql} AS place`
 
 export function groupSql(schema: string): GroupSql {
   const messages = `${schema}.messages`
@@ -24,8 +24,11 @@ export function groupSql(schema: string): GroupSql {
   const blocked = inStage(groupStages.blocked)
   const readyHere = `${inStage(groupStages.ready)} AND route = job.route`
   const blockedHere = `${blocked} AND route = job.route`
-  const countAhead = (jobs: string, max: string): string => `(SELECT count(*) FROM (
-    SELECT FROM ${jobs} AND (${order}) < (${groupOrderOf('job.')}) ORDER BY ${order} LIMIT ${max}) AS ahead)`
+  /** Two index scans, because one condition for both the priority and the place would read the whole backlog. */
+  const ahead = (jobs: string, max: string): string => `(SELECT count(*) FROM (
+    (SELECT FROM ${jobs} AND priority > job.priority ORDER BY ${order} LIMIT ${max})
+    UNION ALL (SELECT FROM ${jobs} AND priority = job.priority AND ${groupPlaceSql} < job.place ORDER BY ${order} LIMIT ${max})
+    LIMIT ${max}) AS ahead)`
   const claimed = '(SELECT $2::text::bigint[])::bigint[]'
   const until = blockedUntilSql('$3::bigint')
   const nextGroup = (after: string): string => `(
@@ -41,14 +44,15 @@ export function groupSql(schema: string): GroupSql {
         FROM claimed AS job WHERE rank = 1),
       beyond AS MATERIALIZED (SELECT job.* FROM claimed AS job JOIN busy USING (group_key)
         WHERE CASE WHEN rank + others > group_max THEN true
-          ELSE rank + others + ${countAhead(blockedHere, 'job.group_max')} > group_max END),
+          ELSE rank + others + ${ahead(blockedHere, 'job.group_max')} > group_max END),
       free AS MATERIALIZED (SELECT position FROM ${messages} WHERE position = ANY (ARRAY(SELECT position FROM beyond))
         FOR NO KEY UPDATE SKIP LOCKED),
       blocked AS (UPDATE ${messages} SET attempts = attempts - running::int, running = false,
           due_ms = ${until}, blocked_until_ms = ${until}, run_at_ms = coalesce(run_at_ms, accepted_ms)
         WHERE position = ANY (ARRAY(SELECT position FROM free) || ARRAY(
           SELECT later.position FROM (SELECT DISTINCT ON (group_key) * FROM beyond ORDER BY group_key, rank) AS job,
-            LATERAL (SELECT position FROM ${readyHere} AND (${order}) > (${groupOrderOf('job.')})
+            LATERAL (SELECT position FROM ${readyHere} AND priority <= job.priority
+              AND (priority < job.priority OR ${groupPlaceSql} > job.place)
               ORDER BY ${order} LIMIT (SELECT ${blockedRowsMax}) FOR UPDATE SKIP LOCKED) AS later
           LIMIT ${blockedRowsMax})))
       SELECT id, CASE WHEN position NOT IN (SELECT position FROM free) THEN position END AS locked FROM beyond`,
@@ -64,10 +68,10 @@ export function groupSql(schema: string): GroupSql {
       heads AS MATERIALIZED (SELECT job.*, head.*, greatest(0, head.group_max - (SELECT count(*) FROM ${running})) AS free
         FROM routes AS job, LATERAL (SELECT group_max, ${orderColumns} FROM ${blockedHere} ORDER BY ${order} LIMIT 1) AS head),
       next AS MATERIALIZED (SELECT first.position, free,
-          row_number() OVER (PARTITION BY application, group_key ORDER BY ${groupOrderOf('first.')}) AS rank
-        FROM heads AS job, LATERAL (SELECT free - ${countAhead(readyHere, 'job.free')} AS wanted OFFSET 0) AS room,
+          row_number() OVER (PARTITION BY application, group_key ORDER BY first.priority DESC, first.place) AS rank
+        FROM heads AS job, LATERAL (SELECT free - ${ahead(readyHere, 'job.free')} AS wanted OFFSET 0) AS room,
           LATERAL (SELECT ${orderColumns} FROM ${blockedHere} ORDER BY ${order} LIMIT wanted) AS first)
-      UPDATE ${messages} SET due_ms = 0, blocked_until_ms = $3::bigint,
+      UPDATE ${messages} SET due_ms = 0, blocked_until_ms = $3::bigint, group_place = ${groupPlaceSql},
         turn = nextval((SELECT pg_get_serial_sequence('${messages}', 'position')::regclass))
       WHERE position = ANY (ARRAY(SELECT position FROM ${messages}
         WHERE position = ANY (ARRAY(SELECT position FROM next WHERE rank <= free)) AND due_ms = blocked_until_ms

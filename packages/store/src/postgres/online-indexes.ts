@@ -57,15 +57,13 @@ export const groupStages = { running: 0, ready: 1, blocked: 2 } as const
 /** Null for a job that waits for something else than its group. */
 export const groupStageSql: string = `(CASE WHEN running THEN ${groupStages.running} WHEN due_ms = 0 THEN ${groupStages.ready} WHEN ${isBlockedSql} THEN ${groupStages.blocked} END)`
 
-/** The order in which a group's jobs start. A woken job goes to the back of its queue, but keeps this place. */
-export function groupOrderOf(row: string): string {
-  return `(-${row}priority), coalesce(${row}run_at_ms, ${row}accepted_ms), ${row}position`
-}
+/** A job's place in its group. A woken job goes to the back of its queue, so `group_place` saves the place that it had. */
+export const groupPlaceSql: string = `coalesce(group_place, ${placeSql})`
 
 export const groupIndex: OnlineIndex = {
   name: 'messages_group_idx',
   table: 'messages',
-  definition: `(cluster, ${groupStageSql}, application, group_key, route, ${groupOrderOf('')}) WHERE group_key IS NOT NULL`,
+  definition: `(cluster, ${groupStageSql}, application, group_key, route, priority DESC, ${groupPlaceSql}) WHERE group_key IS NOT NULL`,
   isMissingSql: `${hasGroupColumnsSql}
     AND ${lacksSql('messages', '(%blocked_until_ms%) WHERE (group_key IS NOT NULL)')}`,
 }

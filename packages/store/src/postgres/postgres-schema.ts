@@ -309,9 +309,9 @@ function turns(isOnline: boolean): Migration {
   return { ...recordedMigration(9, 'turns', statements), isRequired: false }
 }
 
-const groupColumns = `  -- A hash of the job's group, its groupConcurrencyMax, and the due time that it got when that limit blocked it.
+const groupColumns = `  -- A hash of the job's group, its groupConcurrencyMax, its place in the group, and the due time that it got when it was blocked.
   ALTER TABLE nodosum.messages ADD IF NOT EXISTS group_key text COLLATE "C",
-    ADD IF NOT EXISTS group_max int, ADD IF NOT EXISTS blocked_until_ms bigint;`
+    ADD IF NOT EXISTS group_max int, ADD IF NOT EXISTS group_place bigint, ADD IF NOT EXISTS blocked_until_ms bigint;`
 
 function groups(isOnline: boolean): Migration {
   const statements = `${unless(hasGroupColumnsSql, groupColumns)}\n${createIndexSql(groupIndex, isOnline)}`

@@ -363,6 +363,8 @@ export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
     ? `CASE WHEN claimed LIKE '%${wokenMark}' THEN (r->>18)::bigint END`
     : 'NULL::bigint'
   const deferredMs = `CASE WHEN ${wokenMs} IS NULL THEN (r->13)::bigint ELSE 0 END`
+  const regrouped = `, group_key = coalesce(r->>19, group_key), group_max = coalesce((r->>20)::int, group_max),
+    group_place = CASE WHEN NOT (r->16)::boolean THEN group_place END`
   // The time that a job has waited for its group's limit is the user's choice, and no sign of a backlog.
   const dueSinceMs = 'coalesce(run_at_ms, accepted_ms)'
   const waitingSinceMs = hasGroups
@@ -403,7 +405,7 @@ export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
           ELSE coalesce(r->>15, envelope) END
         ${hasWorkers ? ", claimed = CASE WHEN (r->14)::boolean THEN 'failed' ELSE claimed END" : ''}
         ${hasTurns ? ', turn = CASE WHEN (r->16)::boolean THEN 0 ELSE turn END' : ''}
-        ${hasGroups ? ', group_key = coalesce(r->>19, group_key), group_max = coalesce((r->>20)::int, group_max)' : ''}
+        ${hasGroups ? regrouped : ''}
       FROM jsonb_array_elements($2::text::jsonb) AS r
       WHERE position = ANY ($3::text::bigint[]) AND position = (r->0)::bigint AND id = coalesce(r->>1, id)
         AND attempts = coalesce((r->>2)::int, attempts) AND due_ms <= coalesce((r->>3)::bigint, due_ms)
