@@ -16,7 +16,6 @@ import { within } from '@nodosum/kernel/internal'
 import type { DeadLetterSummary, Envelope, OutboxDependencies } from '../ports.ts'
 import { withBoundTransaction } from '../records/bind-transaction.ts'
 import { groupLimitOf } from '../records/group-limit.ts'
-import { updatedEnvelope } from '../records/run-history.ts'
 import type { StoredSnapshot } from '../stats/snapshot.ts'
 import { StoreCounter } from '../stats/store-counter.ts'
 import { completeStore } from '../store/complete-store.ts'
@@ -33,10 +32,11 @@ import { type ClassifiedError, endingOfClassified } from './classified-errors.ts
 import { Cleaner } from './cleaner.ts'
 import { Completer } from './completer.ts'
 import { DeadLetters } from './dead-letters.ts'
-import { Executor, earliestMs } from './executor.ts'
+import { Executor } from './executor.ts'
 import type { HandoffMessage } from './handoff.ts'
 import { type GivenKey, IdempotencyKeys } from './idempotency-keys.ts'
 import { Lease } from './lease.ts'
+import { type Give, handoffClaim, LeavingBacklog } from './leaving-backlog.ts'
 import { moveMessages } from './move-messages.ts'
 import { OutboxMonitor } from './outbox-monitor.ts'
 import { OutboxState } from './outbox-state.ts'
@@ -50,12 +50,6 @@ import { Ticker } from './ticker.ts'
 import { type OnAutocommit, TransactionCheck } from './transaction-check.ts'
 import { afterTransaction } from './transaction-end.ts'
 import { localWorkers, type NewJobs, type Workers } from './workers.ts'
-
-/** The latest time that a Date can hold. Every waiting message is due by then. */
-const maxDateMs = 8_640_000_000_000_000
-const handoffBatch = { limit: 256, bytesMax: 4_194_304 }
-/** How many jobs without a receiver a handoff passes over. */
-const keptMax = 50_000
 
 /** How long `close` waits for a shared store. What stays claimed is recovered when its lease ends. */
 const sharedCloseTimeoutMs = 5_000
@@ -95,8 +89,6 @@ type OutboxParts<Call, Letter extends DeadLetterSummary> = Omit<
     | { classifyError(error: unknown): ClassifiedError }
   )
 
-type Give = (message: StoredMessage, nowMs: number) => Promise<void>
-
 /** A durable queue that retries each message until it is delivered or dead-lettered. */
 export class Outbox<
   Call extends Envelope = Envelope,
@@ -121,6 +113,7 @@ export class Outbox<
   readonly #executor: Executor<Call>
   readonly #completer: Completer<Call>
   readonly #workers: Workers<Call>
+  readonly #backlog: LeavingBacklog<Call>
   readonly #cleaner: Cleaner
   readonly #poison: PoisonJobs
   readonly #transactions: TransactionCheck
@@ -169,6 +162,7 @@ export class Outbox<
     const engine = { ...shared, poller, completer: this.#completer, recorder: this.recorder }
     this.monitor = new OutboxMonitor(shared)
     this.#executor = new Executor<Call>({ ...engine, postponed: this.monitor.postponed })
+    this.#backlog = new LeavingBacklog<Call>({ ...engine, executor: this.#executor })
     const ticker = new Ticker<Call>({ ...engine, newId: () => this.#newId() })
     poller.onPolled = (nextTickMs) => {
       ticker.polled(nextTickMs)
@@ -314,7 +308,7 @@ export class Outbox<
    * @throws the errors of either store; the remaining messages stay in `source`
    */
   adoptAll(source: MessageStore, isOver: () => boolean): Promise<number> {
-    const claim = { nowMs: maxDateMs, untilMs: Number.MAX_SAFE_INTEGER, ...handoffBatch }
+    const claim = { ...handoffClaim, untilMs: Number.MAX_SAFE_INTEGER }
     const adopt = (message: HandoffMessage): Promise<void> => this.adopt(message)
     return moveMessages(source, { claim, adopt, isOver, nowMs: this.#nowMs })
   }
@@ -336,51 +330,15 @@ export class Outbox<
     this.#poller.reconsider()
     // A shared store needs no handoff, because other nodes claim from it directly.
     if (this.#lease.isShared) return
-    /** The jobs without a receiver stay claimed until the end, so that the claims reach those behind them. */
-    const kept: (() => Promise<unknown>)[] = []
-    const handOff = async (message: StoredMessage): Promise<boolean> => {
-      const call = this.#completer.callOf(message)
-      if (call === null) {
-        await this.#completer.deadLetterMalformed(message)
-        return true
-      }
-      if (!hasReceiver(message.application)) {
-        const bare = { ...message, payload: new Uint8Array() }
-        return kept.push(this.#takeBack.bind(this, bare, call, message.failures)) < keptMax
-      }
-      if (await this.#give(message, give)) return true
-      await this.#takeBack(message, call, markInDoubt(message.failures, this.#nowMs()))
-      return false
-    }
-    const claim = { nowMs: maxDateMs, untilMs: this.#lease.untilMs(this.#nowMs()), ...handoffBatch }
     try {
-      while (!isOver()) {
-        const batch = this.#dependencies.store
-          .due(claim)
-          .then((waiting) => Promise.all(waiting.map(handOff)))
+      await this.#backlog.handOver(give, isOver, hasReceiver, (batch) => {
         this.handoffInFlight = batch
-        // Continue after a partial failure: one node may be full while the next has capacity.
-        if (!(await batch).includes(true)) return
-      }
+      })
     } finally {
-      await Promise.allSettled(kept.map((takeBack) => takeBack()))
       this.handoffInFlight = null
       state.isPaused = false
       this.#poller.reconsider()
     }
-  }
-
-  #takeBack(
-    message: StoredMessage,
-    call: Call,
-    failures: StoredMessage['failures'],
-  ): Promise<unknown> {
-    return this.#completer.requeue(message, call, {
-      to: 'unrouted',
-      attempts: message.attempts - 1,
-      dueMs: earliestMs(message, call),
-      failures,
-    })
   }
 
   /** Claims jobs from a shared store again. Call it only after `handOver` has resolved. */
@@ -392,30 +350,7 @@ export class Outbox<
 
   /** Hands off the jobs that are running. Their workers continue, and report to the node that takes them. */
   async handOverRunning(give: Give): Promise<void> {
-    if (this.#lease.isShared) return
-    const { running } = this.#executor
-    await Promise.all(
-      running.all.map(async (attempt) => {
-        if (attempt.isGivenUp) return
-        const { message } = attempt
-        const hasStarted = typeof (await this.#workers.locate(message)) === 'object'
-        if (!hasStarted || running.find(message) === undefined) return
-        const call = this.#executor.startedCall(attempt)
-        const envelope = updatedEnvelope(message.envelope, call) ?? message.envelope
-        attempt.isGivenUp = await this.#give({ ...message, envelope }, give)
-      }),
-    )
-  }
-
-  async #give(message: StoredMessage, give: Give): Promise<boolean> {
-    try {
-      // The next node counts the attempt when it starts it, or finds it running.
-      await give({ ...message, attempts: message.attempts - 1 }, this.#nowMs())
-    } catch {
-      return false
-    }
-    await this.#completer.ack(message)
-    return true
+    if (!this.#lease.isShared) await this.#backlog.handOverRunning(give)
   }
 
   /** Whether jobs are about to be delivered, or their outcomes are being written. */

@@ -16,6 +16,7 @@ import {
   tagsOf,
   unlistedOutcomes,
 } from '../records/kept-job.ts'
+import { countByListing } from '../store/fallbacks.ts'
 import type { CompleteLists } from '../store/job-store.ts'
 import { type Approval, authorizeJob, denialOf } from './job-access.ts'
 import { isSelected, type Selection } from './job-selection.ts'
@@ -133,7 +134,8 @@ export async function countKept(
   await enlistFirst(lists)
   const counts: KeptCount[] = []
   for (const queue of await queuesOf(lists, tagsOf({ group }), { application })) {
-    const count = await lists.count(queue.list, context.nowMs)
+    const count = await (lists.count?.(queue.list, context.nowMs) ??
+      countByListing(lists, queue.list, context.nowMs))
     if (count === 0) continue
     if (group !== undefined) authorizeJob(queue, context)
     counts.push({ application: queue.application, state: queue.state as KeptState, count })

@@ -1,7 +1,9 @@
 /** Reads the unfinished, dead or kept jobs of this node's store, newest first, one part of a page per request. */
+
 import type { JobState } from '@nodosum/kernel'
 import type { KeptState } from '../records/job-status.ts'
 import { finishedMsIn } from '../records/kept-job.ts'
+import { newestByListing } from '../store/fallbacks.ts'
 import { hintOf, type Row, scanPageSize } from './job-scan.ts'
 import type { Selection } from './job-selection.ts'
 import { readKept } from './kept-requests.ts'
@@ -85,12 +87,15 @@ async function readNewest(
   const hint = { ...given, text: given.text ?? (method && `"method":${JSON.stringify(method)}`) }
   if (source === 'dead') {
     const page = { before: { diedMs, position }, limit }
-    const rows = await store.newest.deadLetters({ application, hint }, page)
+    const rows = await (store.newest ?? newestByListing(store)).deadLetters(
+      { application, hint },
+      page,
+    )
     return { rows, hasMore: rows.length === limit }
   }
   const states = sourceStates.pending.filter((state) => request.states.includes(state))
   const payloadBytesMax = request.withPayloads ? inlineBytesMax : undefined
-  return await store.newest.jobs(
+  return await (store.newest ?? newestByListing(store)).jobs(
     { nowMs, application, states, payloadBytesMax, hint },
     { before: position, limit, scanMax },
   )

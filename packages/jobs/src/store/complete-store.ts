@@ -2,14 +2,7 @@
 import type { JobQueues, MessageStore } from '@nodosum/kernel'
 import type { JobRecords, KeptLists, SharedJobs } from '@nodosum/kernel/internal'
 import { invalid } from '../job-errors.ts'
-import {
-  changeLocally,
-  countByListing,
-  newestByListing,
-  readInOrder,
-  readSingly,
-  trimByListing,
-} from './fallbacks.ts'
+import { changeLocally, readInOrder, readSingly, trimByListing } from './fallbacks.ts'
 import { noQueuesError, noSharedStoreError, noTransactionsError } from './features.ts'
 import type { CompleteRecords, CompleteSharedJobs, JobStore } from './job-store.ts'
 
@@ -62,7 +55,7 @@ export function completeStore(given: MessageStore | JobStore): JobStore {
       rewrite: cannotRefresh,
       trimDeadLetters: (keep, limit) => trimByListing(store, keep, limit),
     }),
-    newest: given.newest ?? newestByListing(() => store),
+    newest: given.newest,
     queues: completeQueues(queues),
     records: completeRecords(records),
     shared: completeSharedJobs(shared, () => store),
@@ -83,7 +76,8 @@ function completeQueues(queues: JobQueues | undefined): JobStore['queues'] {
     get supportsGroupLimits() {
       return queues?.supportsGroupLimits
     },
-    takesClaimOffers: queues?.takesClaimOffers === true,
+    takesClaimOffers: queues?.takesClaimOffers,
+    markWoken: async (...job) => await queues?.markWoken?.(...job),
     get scannedBytes() {
       return queues?.scannedBytes ?? 0
     },
@@ -95,7 +89,6 @@ function completeQueues(queues: JobQueues | undefined): JobStore['queues'] {
       poll: unavailable,
       cancel: unavailable,
       reschedule: unavailable,
-      markWoken: done,
       count: none,
       adoptCount: nothing,
       renew: none,
@@ -116,16 +109,18 @@ function completeRecords(records: JobRecords | undefined): CompleteRecords {
       write: done,
       prune: done,
     }),
-    lists: methodsOf<CompleteRecords['lists'], KeptLists>(records?.lists)({
-      names: none,
-      entries: none,
-      count: (list, nowMs) => countByListing(records?.lists, list, nowMs),
-      read: none,
-      unlisted: none,
-      hasOtherClusters: async () => false,
-      enlist: done,
-      remove: async () => 0,
-    }),
+    lists: {
+      count: records?.lists?.count?.bind(records.lists),
+      ...methodsOf<CompleteRecords['lists'], KeptLists>(records?.lists)({
+        names: none,
+        entries: none,
+        read: none,
+        unlisted: none,
+        hasOtherClusters: async () => false,
+        enlist: done,
+        remove: async () => 0,
+      }),
+    },
   }
 }
 

@@ -67,11 +67,11 @@ export async function trimByListing(store: JobStore, keep: number, max: number):
 }
 
 /** A store that lists only oldest first is read whole for each page. */
-export function newestByListing(store: () => JobStore): NewestRows {
+export function newestByListing(store: JobStore): NewestRows {
   return {
     jobs: async ({ nowMs, application, states }, { before, limit }) => {
       const rows = await highestRows(
-        (page) => store().jobs({ nowMs, application }, page),
+        (page) => store.jobs({ nowMs, application }, page),
         (job) => job.position < before && (states as readonly string[]).includes(job.state),
         (one, other) => other.position - one.position,
         limit,
@@ -82,7 +82,7 @@ export function newestByListing(store: () => JobStore): NewestRows {
       const compare = (one: typeof before, other: typeof before): number =>
         other.diedMs - one.diedMs || other.position - one.position
       return highestRows(
-        (page) => store().deadLetters({ application }, page),
+        (page) => store.deadLetters({ application }, page),
         (letter) => compare(letter, before) > 0,
         compare,
         limit,
@@ -107,14 +107,14 @@ async function highestRows<Row extends { readonly position: number }>(
 }
 
 export async function countByListing(
-  lists: KeptLists | undefined,
+  lists: KeptLists,
   list: string,
   nowMs: number,
 ): Promise<number> {
   let count = 0
   for (let before: string | undefined = '~'; before !== undefined; ) {
     const range = { from: '', before, limit: scanRows }
-    const entries: readonly JobRecord[] = (await lists?.entries([list], range)) ?? []
+    const entries: readonly JobRecord[] = await lists.entries([list], range)
     count += entries.filter(({ expiresMs }) => expiresMs > nowMs).length
     before = entries[scanRows - 1]?.name
   }

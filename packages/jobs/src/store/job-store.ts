@@ -26,7 +26,11 @@ export interface StoreFeatures {
   readonly sharedCounts: boolean
 }
 
-export type CompleteLists = Complete<KeptLists>
+/** Like `Complete`, except for members added since a release. `Outbox` takes this type, so those must stay optional. */
+type CompleteExcept<Part, Added extends keyof Part> = Complete<Omit<Part, Added>> &
+  Pick<Part, Added>
+
+export type CompleteLists = CompleteExcept<KeptLists, 'count'>
 
 export interface CompleteRecords extends Complete<Omit<JobRecords, 'lists'>> {
   readonly lists: CompleteLists
@@ -48,12 +52,15 @@ type Replaced = 'queues' | 'records' | 'shared' | 'isTransaction'
 type Explaining = 'recordsObstacle' | 'reportMissingRecords'
 
 /** Every method is there. One that a store lacks has a fallback, finds nothing, or throws `CONFIG_INVALID`. */
-export interface JobStore extends Complete<Omit<MessageStore, Replaced | Explaining>> {
+export interface JobStore
+  extends CompleteExcept<Omit<MessageStore, Replaced | Explaining>, 'newest'> {
   /** Whether other nodes claim from it too. */
   readonly isShared: boolean
   readonly has: StoreFeatures
-  readonly queues: Complete<Omit<JobQueues, 'poolWaitMsBehind' | 'supportsGroupLimits'>> &
-    Pick<JobQueues, 'poolWaitMsBehind' | 'supportsGroupLimits'>
+  readonly queues: CompleteExcept<
+    JobQueues,
+    'poolWaitMsBehind' | 'supportsGroupLimits' | 'takesClaimOffers' | 'markWoken'
+  >
   readonly records: CompleteRecords
   readonly shared: CompleteSharedJobs
   /** Resolves with null if the store cannot tell. */
