@@ -215,8 +215,8 @@ describe.each(['one store in memory', 'PostgreSQL'])('on %s', (kind) => {
     expect(most.acme).toBe(7)
   })
 
-  it('refreshOptions raises the limit of a backlog', async () => {
-    const { web, run, add, starts, most } = await tenants(kind)
+  it('refreshOptions raises or removes the limit of a backlog, and keeps its order', async () => {
+    const { web, run, add, starts, started } = await tenants(kind)
     await add('acme', 12)
     await starts(2)
     const waiting = { state: 'waiting' } as const
@@ -228,7 +228,9 @@ describe.each(['one store in memory', 'PostgreSQL'])('on %s', (kind) => {
     await starts(7)
     await add('other', 1)
     await starts(8)
-    expect(most.acme).toBe(7)
+    expect(started.toSorted()).toEqual([...numbered('acme', 7), 'other 0'])
+    await run(web.jobs.retryAll(importsWith(), { ...waiting, refreshOptions: true }))
+    await starts(13)
   })
 
   it('the jobs of a stored schedule count', async () => {

@@ -57,6 +57,29 @@ describe.each([
   })
 })
 
+it.each(['shared', 'separate'] as const)(
+  'with a %s store, a woken run that is killed on another worker does not inherit the earlier postponement',
+  async (store) => {
+    const nodes = ['web', 'worker-1', 'worker-2']
+    const { cluster, web, run, started, reaches } = await reportCluster({ store, nodes })
+    const { id } = await run(web.enqueue(reports.export, 'held'))
+    const { node, context, end } = await started(1)
+    expect(() => context.postpone(hourMs)).toThrow()
+    end.resolve()
+    await reaches(id, 'delayed')
+    // A worker whose only slot is taken leaves the job to the other.
+    cluster.node(node).application('reports').configure({ handlerConcurrencyMax: 1 })
+    await run(web.enqueue(reports.mail, 'held blocker', { to: node }))
+    const blocker = await started(2)
+    await run(web.jobs.runNow(reports.export, id))
+    const woken = await started(3)
+    blocker.end.resolve()
+    await cluster.kill(woken.node)
+    await cluster.advance(60_000)
+    expect((await started(4)).context).toMatchObject({ attempt: 2, redelivered: true })
+  },
+)
+
 it('a postponement waits for the transaction of runNow, and a rollback wakes nothing', async () => {
   const { pool } = await postgres()
   const { web, started, reaches, runs } = await reportCluster({ store: postgres })

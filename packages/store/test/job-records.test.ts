@@ -196,3 +196,21 @@ it('a tick fires although a rival holds its row for a moment, and its neighbour 
   const { rows } = await pool.query(`SELECT id FROM ${schema}.messages ORDER BY id`)
   expect(rows).toEqual([{ id: 'a' }, { id: 'b' }])
 })
+
+it.each(['SQLite', 'PostgreSQL'] as const)(
+  '%s counts a kept job once if it has finished again after a crash',
+  async (kind) => {
+    const { records } = await open(kind)
+    for (const [id, finishedMs] of [
+      ['a.1', 1],
+      ['a.1', 2],
+      ['a.2', 2],
+    ] as const) {
+      const expiresMs = later + finishedMs
+      const entries = [{ id: 'all', name: `${finishedMs}.${id}`, value: 'all', expiresMs }]
+      const attached = { details: [], entries }
+      await records.write({ id, name: 'outcome', value: '{}', expiresMs, attached }, false)
+    }
+    expect(await records.lists?.count?.('all', 0)).toBe(2)
+  },
+)

@@ -171,6 +171,11 @@ export class RunningJobs {
       )
   }
 
+  /** Call when a job's holder has stored how its attempt ended. */
+  forgetEnding(id: string): void {
+    this.#failures.delete(id)
+  }
+
   /** Call when a job's holder has lost its claim. */
   abort(id: string, holder: NodeId, isStopped = false): void {
     const running = this.#running.get(id)

@@ -271,6 +271,8 @@ export class Executor<Call extends Envelope> {
     // An attempt that continues on another worker keeps its place in the queue.
     if (why !== 'requested') await completer.postpone(message, next, delayMs, why === 'key-busy')
     else if (!(await completer.postponeUnlessReplaced(message, next, delayMs))) return
+    // The next run has the same number. If it crashes elsewhere, this worker must not answer for it with this ending.
+    attempt.slot?.settled?.()
     // A job that has made progress may sleep for as long as it likes.
     if (run?.expectedDurationMs !== undefined && runHistory === call.runHistory)
       postponed.add(message, call, run.expectedDurationMs, atMs + delayMs)

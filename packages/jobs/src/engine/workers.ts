@@ -9,6 +9,8 @@ export interface Slot {
   release(): void
   /** Aborts the job, because another node has claimed it. A job that was stopped also gives up its slot. */
   abort?(isStopped?: boolean): void
+  /** Lets the worker forget how the job's attempt has ended, because the store has that now. */
+  settled?(): void
 }
 
 /** Jobs that have just been written to a queue. */

@@ -42,6 +42,7 @@ type Request =
   | HandlesRequest
   | RateLimitedRequest
   | CensusRequest
+  | { readonly kind: 'settled'; readonly id: string }
 
 type Caller = AccessContext['caller']
 type Sender = { readonly from: string; readonly identity: string | null }
@@ -114,6 +115,8 @@ export class JobControl {
     switch (request.kind) {
       case 'locate':
         return this.#locate(request, from)
+      case 'settled':
+        return void this.#dependencies.running.forgetEnding(request.id)
       case 'running-keys':
         return reservations.running.answer(request, from)
       case 'reserve':

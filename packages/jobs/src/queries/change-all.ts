@@ -74,9 +74,9 @@ async function retryRefreshed(
     const options = await refreshJob(job, current, context)
     if (options === null) continue
     const { expiresInMs = context.expiresInMs } = options
-    count += await ('diedMs' in job
-      ? replay([job], { ...context, expiresInMs })
-      : changePending([job], context.nowMs, context))
+    if ('diedMs' in job) count += await replay([job], { ...context, expiresInMs })
+    // A waiting job is due already. Rescheduling would take it out of its order until the next poll.
+    else count += job.state === 'waiting' ? 1 : await changePending([job], context.nowMs, context)
   }
   return count
 }

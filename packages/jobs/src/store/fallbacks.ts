@@ -111,14 +111,16 @@ export async function countByListing(
   list: string,
   nowMs: number,
 ): Promise<number> {
-  let count = 0
+  // A job that has finished again after a crash has two entries.
+  const ids = new Set<string>()
   for (let before: string | undefined = '~'; before !== undefined; ) {
     const range = { from: '', before, limit: scanRows }
     const entries: readonly JobRecord[] = await lists.entries([list], range)
-    count += entries.filter(({ expiresMs }) => expiresMs > nowMs).length
+    for (const { name, expiresMs } of entries)
+      if (expiresMs > nowMs) ids.add(name.slice(name.indexOf('.')))
     before = entries[scanRows - 1]?.name
   }
-  return count
+  return ids.size
 }
 
 export function removeDeadLetters(

@@ -9,6 +9,7 @@ import type { Host } from './ports.ts'
 const lingerMs = 10
 const busyJobs = 32
 const busyWindowMs = 100
+const settledTimeoutMs = 10_000
 
 /** A queue that wants slots. */
 export interface CreditUser {
@@ -45,6 +46,10 @@ export class WorkerSlot implements Slot {
 
   abort(isStopped = false): void {
     if (this.jobId !== null) this.credits.abort(this.jobId, isStopped)
+  }
+
+  settled(): void {
+    if (this.jobId !== null) this.credits.settled(this.jobId)
   }
 }
 
@@ -136,6 +141,14 @@ export class WorkerCredits {
     this.#dependencies
       .channel()
       .send(this.node, message)
+      .catch(() => undefined)
+  }
+
+  /** It is a request, because an earlier release then refuses it without reporting a dropped message. */
+  settled(id: string): void {
+    this.#dependencies
+      .channel()
+      .request(this.node, { kind: 'settled', id }, { timeoutMs: settledTimeoutMs })
       .catch(() => undefined)
   }
 

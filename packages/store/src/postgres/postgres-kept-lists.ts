@@ -54,8 +54,10 @@ export class PostgresKeptLists implements KeptLists {
   }
 
   async count(list: string, nowMs: number): Promise<number> {
+    // A job that has finished again after a crash has two entries.
     const [row] = await this.#connection.run(
-      `SELECT count(*) AS count FROM ${this.#table} WHERE id = $1::text AND expires_ms + 0 > $2::bigint`,
+      `SELECT count(*) AS count FROM (SELECT DISTINCT substr(name, strpos(name, '.')) FROM ${this.#table}
+        WHERE id = $1::text AND expires_ms + 0 > $2::bigint) AS jobs`,
       [this.scope + list, nowMs],
     )
     return Number(row?.count)

@@ -471,8 +471,8 @@ export class PostgresQueues implements JobQueues {
   async rewrite(job: Parameters<NonNullable<MessageStore['rewrite']>>[0]): Promise<boolean> {
     const { key = null, max = null } = job.groupLimit ?? {}
     const values = [job.position, job.id, job.envelope, job.priority]
-    const rows = await this.#run(
-      'rewrite',
+    const rows = await this.requeue(
+      this.#sql.rewrite,
       this.supportsGroupLimits ? [...values, key, max] : values,
     )
     return rows.length > 0

@@ -355,7 +355,8 @@ export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
     WHERE name = 'stopped' AND id = ANY (ARRAY(SELECT jsonb_object_keys($3::text::jsonb)))`
   const sequence = `(SELECT pg_get_serial_sequence('${messages}', 'position')::regclass)`
   // With the index, polls notice a group that has stalled, so a job can stay blocked until it expires.
-  const renewedBlock = `CASE WHEN ${isBlockedSql} AND expires_ms > $2::bigint THEN ${blockedUntilSql('$2::bigint')} END`
+  const renewedBlock = `CASE WHEN ${isBlockedSql} AND group_key IS NOT NULL AND expires_ms > $2::bigint
+    THEN ${blockedUntilSql('$2::bigint')} END`
   const promoted = hasGroupIndex
     ? `coalesce(${renewedBlock}, 0), blocked_until_ms = ${renewedBlock}`
     : '0'
@@ -365,6 +366,9 @@ export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
   const deferredMs = `CASE WHEN ${wokenMs} IS NULL THEN (r->13)::bigint ELSE 0 END`
   const regrouped = `, group_key = coalesce(r->>19, group_key), group_max = coalesce((r->>20)::int, group_max),
     group_place = CASE WHEN NOT (r->16)::boolean THEN group_place END`
+  // A blocked job that loses its limit becomes due, because no group would wake it.
+  const relimited = `, group_key = $6::text, group_max = $7::int,
+    due_ms = CASE WHEN $6::text IS NULL AND ${isBlockedSql} THEN run_at_ms ELSE due_ms END`
   // The time that a job has waited for its group's limit is the user's choice, and no sign of a backlog.
   const dueSinceMs = 'coalesce(run_at_ms, accepted_ms)'
   const waitingSinceMs = hasGroups
@@ -450,8 +454,8 @@ export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
     markWoken: `UPDATE ${messages} SET claimed = CASE WHEN claimed = 'failed' OR claimed LIKE '%${wokenMark}' THEN claimed
         ELSE concat(claimed, '${wokenMark}') END
       WHERE ${own} AND id = $2 AND ${whileOpen} RETURNING id`,
-    rewrite: `UPDATE ${messages} SET envelope = $4, priority = $5 ${hasGroups ? ', group_key = $6, group_max = $7' : ''}
-      WHERE ${own} AND position = $2 AND id = $3 AND NOT running RETURNING position`,
+    rewrite: `UPDATE ${messages} SET envelope = $4, priority = $5 ${hasGroups ? relimited : ''}
+      WHERE ${own} AND position = $2 AND id = $3 AND NOT running RETURNING ${placeColumns}`,
     // Any running node makes due jobs ready. The table of nodes counts only where this cluster uses it too.
     abandoned: `WITH RECURSIVE clusters (name) AS (SELECT ''::text COLLATE "C" UNION ALL
         SELECT least(${nextCluster('due_ms > 0')}, ${nextCluster('due_ms = 0 AND expires_ms >= 0')})

@@ -32,8 +32,10 @@ export const listStatements: Readonly<Record<ListStatement, string>> = {
       SELECT (SELECT min(id) FROM job_records WHERE id > list AND id < ?) FROM lists WHERE list IS NOT NULL)
     SELECT list FROM lists WHERE list IS NOT NULL`,
   keptEntries: `SELECT * FROM job_records WHERE id IN ${given} AND name >= ? AND name < ? ORDER BY name DESC LIMIT ?`,
-  countKept: `SELECT count(*) AS scanned, total(expires_ms > ?) AS count, max(name) AS last FROM (
-    SELECT name, expires_ms FROM job_records WHERE id = ? AND name > ? ORDER BY name LIMIT ${countedRows})`,
+  // A job that has finished again after a crash has a second entry, which does not expire together with its outcome.
+  countKept: `SELECT count(*) AS scanned, max(name) AS last, total(expires_ms > ? AND expires_ms = (
+      SELECT expires_ms FROM job_records WHERE id = substr(entry.name, instr(entry.name, '.') + 1) AND name = 'outcome')) AS count
+    FROM (SELECT name, expires_ms FROM job_records WHERE id = ? AND name > ? ORDER BY name LIMIT ${countedRows}) AS entry`,
   keptRecords: `SELECT * FROM job_records WHERE id IN ${given} AND name IN ${given}`,
   unlisted: `SELECT * FROM job_records INDEXED BY unlisted WHERE ${isUnlisted} AND id > ? ORDER BY id LIMIT ?`,
   addEntries:
