@@ -379,6 +379,7 @@ const commonRules = [
     }),
   ),
   { application: 'tasks', from: ['node-*', 'database-client'] },
+  { application: 'errands', from: ['node-*', 'database-client'] },
   { application: 'vault', from: ['auditor-*'] },
   { application: 'secrets', from: ['auditor-*'] },
 ]

@@ -11,6 +11,7 @@ import { overloadGuarantees } from './overload-guarantees.ts'
 import { queueGuarantees } from './queue-guarantees.ts'
 import { rateLimitGuarantees } from './rate-limit-guarantees.ts'
 import type { Setup } from './setups.ts'
+import { startGuarantees } from './start-guarantees.ts'
 import { stateGuarantees } from './state-guarantees.ts'
 import { topicGuarantees } from './topic-guarantees.ts'
 
@@ -21,6 +22,7 @@ export const guarantees = [
   ...queueGuarantees,
   ...accessGuarantees,
   ...jobGuarantees,
+  ...startGuarantees,
   ...healthGuarantees,
   ...stateGuarantees,
   ...rateLimitGuarantees,

@@ -3,8 +3,9 @@ import type { JobContext } from 'nodosum'
 import { z } from 'zod'
 import { type Library, workspaceLibrary } from './libraries.ts'
 
+const schemas = { payload: z.string(), result: z.unknown(), progress: z.number() }
+
 function tasksOf({ nodosum: { contract, job } }: Library) {
-  const schemas = { payload: z.string(), result: z.unknown(), progress: z.number() }
   const task = () => job({ ...schemas, redeliveryMinMs: 20 })
   return contract('tasks', {
     run: task(),
@@ -12,6 +13,13 @@ function tasksOf({ nodosum: { contract, job } }: Library) {
     brief: job({ ...schemas, expectedDurationMs: 200 }),
   })
 }
+
+/** Only the sender runs it, so its jobs start in one place and have slots of their own. */
+function errandsOf({ nodosum: { contract, job } }: Library) {
+  return contract('errands', { run: job(schemas) })
+}
+
+export const errands = errandsOf(workspaceLibrary)
 
 /** `controlled` belongs to the check that pauses it and changes all of its jobs. */
 export const tasks = tasksOf(workspaceLibrary)
@@ -31,6 +39,9 @@ export class Tasks {
     if (!library.hasJob) return []
     const run = (payload: string, context: JobContext<number>) =>
       (this.#handlers[Number(payload)] as Handler)(context, node)
-    return [tasksOf(library).implement({ run, controlled: run, brief: run })]
+    return [
+      tasksOf(library).implement({ run, controlled: run, brief: run }),
+      ...(node.startsWith('node-1') ? [errandsOf(library).implement({ run })] : []),
+    ]
   }
 }

@@ -11,11 +11,11 @@ import type { Scene } from './scene.ts'
 import type { Setup } from './setups.ts'
 
 const hourMs = 3_600_000
-const hasDatabase = ({ store }: Setup): boolean => store === 'PostgreSQL'
-const needsDatabase = (setup: Setup): Rejection | null =>
+export const hasDatabase = ({ store }: Setup): boolean => store === 'PostgreSQL'
+export const needsDatabase = (setup: Setup): Rejection | null =>
   hasDatabase(setup) ? null : { code: 'ERR_NODOSUM_CONFIG_INVALID' }
 /** The second release claims every due row, and postpones a job that it cannot run with a failure of its own. */
-const leavesJobsUntouched = (setup: Setup): boolean =>
+export const leavesJobsUntouched = (setup: Setup): boolean =>
   !hasDatabase(setup) || setup.release !== secondRelease
 
 export const jobGuarantees = [
@@ -237,7 +237,7 @@ export const jobGuarantees = [
   },
 ] as const satisfies readonly Guarantee[]
 
-function resultOf(
+export function resultOf(
   { jobs }: { readonly jobs: Pick<Jobs, 'result'> },
   id: string,
   onProgress?: (progress: number) => unknown,
@@ -254,7 +254,7 @@ async function runLaterJob({ node, cluster }: Scene): Promise<void> {
   await resultOf(node, id)
 }
 
-function currentNodes({ processes }: Scene) {
+export function currentNodes({ processes }: Scene) {
   return processes.flatMap(({ node, library }) => (library === workspaceLibrary ? [node] : []))
 }
 
@@ -263,6 +263,6 @@ function targetOf({ cluster, to }: Scene): { to?: string } {
   return cluster.receiver.library.hasJob ? { to } : {}
 }
 
-function databaseOf({ cluster: { database } }: Scene) {
+export function databaseOf({ cluster: { database } }: Scene) {
   return database as NonNullable<typeof database>
 }
