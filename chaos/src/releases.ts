@@ -11,6 +11,7 @@ export {
   releasedCommits,
   releasesFrom,
   secondRelease,
+  seventhRelease,
   sixthRelease,
   thirdRelease,
 } from '../../tools/check/src/released-api/releases.ts'

@@ -5,11 +5,12 @@ import { closeOnSignals, createNode, type NodeOptions } from 'nodosum'
 import pg from 'pg'
 import { answerParent } from '../child.ts'
 import { dispatch, type OrderOf } from '../orders.ts'
+import { SharedJournal } from '../shared-journal.ts'
 import { App, type Burst, type Host } from './app.ts'
 import { atomicBroadcasts, registers, singleton, views } from './features.ts'
 import { type Breakpoint, Ledger } from './ledger.ts'
 import type { Profile } from './profile.ts'
-import { SharedJournal } from './shared-journal.ts'
+import type { Fact } from './records.ts'
 
 export interface DaySettings {
   readonly name: string
@@ -27,7 +28,7 @@ export type DayOrder = OrderOf<typeof commands>
 const settings = JSON.parse(process.argv[2] ?? '{}') as DaySettings
 const { name, role, version, profile } = settings
 const { DATABASE_URL } = process.env
-const journal = new SharedJournal(settings.journalFile)
+const journal = new SharedJournal<Fact>(settings.journalFile)
 // A pool connects on first use, which a site without a database never makes.
 const pool = new pg.Pool({ connectionString: DATABASE_URL })
 const host: Host = {

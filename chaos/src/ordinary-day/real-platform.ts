@@ -7,13 +7,13 @@ import { generateSecret } from 'nodosum'
 import type { Child } from '../child.ts'
 import { compileCache, ProcessHarness } from '../process-harness.ts'
 import { releaseOptions, workspace } from '../releases.ts'
+import { SharedJournal } from '../shared-journal.ts'
 import type { DayOrder, DaySettings } from './day-process.ts'
 import { Judge } from './judge.ts'
 import type { Breakpoint } from './ledger.ts'
 import type { AppProcess, Platform } from './operator.ts'
 import type { Profile } from './profile.ts'
 import type { Fact } from './records.ts'
-import { SharedJournal } from './shared-journal.ts'
 import type { Site } from './sites.ts'
 
 export interface RealProcess extends AppProcess {
@@ -35,7 +35,7 @@ export class RealPlatform implements Platform<RealProcess> {
   readonly #options: DaySettings['options']
   readonly #harness: ProcessHarness<DayOrder>
   readonly #journalFile: string
-  readonly #journal: SharedJournal
+  readonly #journal: SharedJournal<Fact>
   readonly #judge: Judge
   readonly #secret = generateSecret()
   /** After a failure, the events that overlap it must not start another process. */
@@ -48,7 +48,7 @@ export class RealPlatform implements Platform<RealProcess> {
     this.#options = options
     this.#harness = new ProcessHarness(program, directory)
     this.#journalFile = join(directory, 'journal.jsonl')
-    this.#journal = new SharedJournal(this.#journalFile)
+    this.#journal = new SharedJournal<Fact>(this.#journalFile)
     this.#judge = new Judge(profile)
   }
 

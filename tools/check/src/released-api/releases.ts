@@ -15,6 +15,8 @@ export const thirdRelease = 'b3def7df'
 export const fourthRelease = '3039cf92'
 /** The last release without hubs. */
 export const sixthRelease = '0cb15abb'
+/** The last release without limits for groups, and without migration 10. */
+export const seventhRelease = '730ccf49'
 
 const changedType = 'The release 6894512 declares an object here, and the member cannot be both.'
 const ownCall = 'Required since 6894512. Only Nodosum makes this call.'
@@ -50,7 +52,7 @@ export const releases: readonly Release[] = [
   { commit: fourthRelease, exceptions: {} },
   { commit: 'f2c4a8b8', exceptions: {} },
   { commit: sixthRelease, exceptions: {} },
-  { commit: '730ccf49', exceptions: {} },
+  { commit: seventhRelease, exceptions: {} },
 ]
 
 export const releasedCommits: readonly string[] = releases.map(({ commit }) => commit)

@@ -1,10 +1,11 @@
 import { closeSync, openSync, readSync, writeSync } from 'node:fs'
-import type { DayRecord, Fact } from './records.ts'
 
 const chunkBytes = 262_144
 
+export type Recorded<Fact> = Fact & { readonly atMs: number; readonly by: string }
+
 /** One file to which all processes append their records, so that a cause always precedes its effect. */
-export class SharedJournal {
+export class SharedJournal<Fact extends object> {
   readonly #descriptor: number
   #position = 0
 
@@ -18,7 +19,7 @@ export class SharedJournal {
   }
 
   /** Yields the records that were completed since the last call. */
-  *readNew(): Generator<DayRecord> {
+  *readNew(): Generator<Recorded<Fact>> {
     const buffer = Buffer.allocUnsafe(chunkBytes)
     for (;;) {
       const length = readSync(this.#descriptor, buffer, 0, chunkBytes, this.#position)
@@ -26,7 +27,7 @@ export class SharedJournal {
       if (end === -1) return
       this.#position += end + 1
       for (const line of buffer.toString('utf8', 0, end).split('\n'))
-        yield JSON.parse(line) as DayRecord
+        yield JSON.parse(line) as Recorded<Fact>
     }
   }
 
