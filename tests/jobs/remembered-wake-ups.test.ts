@@ -116,7 +116,7 @@ it.each([
         await web.jobs.runNow(reports.export, context.messageId)
       }
       webhooks.push(webhook())
-      await sleep(15)
+      await (Math.random() < 0.2 ? webhooks.at(-1) : sleep(15))
       context.postpone(hourMs)
     },
   })
