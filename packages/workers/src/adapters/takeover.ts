@@ -41,12 +41,12 @@ export class Takeover {
   }
 
   /** Waits before the next attempt. Resolves to false once the time is up. @throws `CANCELLED` */
-  async pause(subject: string): Promise<boolean> {
+  async pause(subject: string, advice = ''): Promise<boolean> {
     const isFirst = this.#startedMs === null
     this.#startedMs ??= performance.now()
     if (performance.now() - this.#startedMs >= this.timeoutMs) return false
     if (isFirst) {
-      const message = `waiting up to ${this.timeoutMs} ms for another process to release ${subject}`
+      const message = `waiting up to ${this.timeoutMs} ms for another process to release ${subject}${advice}`
       this.#logger[this.#manager === null ? 'warn' : 'info']({ event: 'takeover.waiting' }, message)
       this.#manager?.stopPredecessor()
     }
@@ -79,7 +79,8 @@ export class Takeover {
     // A node holds its port for both protocols, except for a moment while it closes.
     if (held === 1) held = await delay(closingMs).then(() => countHeldProtocols(address))
     if (held === 1) return false
-    while (await this.pause(`port ${address.port}`)) {
+    const advice = '; if both should run, give each its own listen.port (NODOSUM_LISTEN__PORT)'
+    while (await this.pause(`port ${address.port}`, advice)) {
       if ((await countHeldProtocols(address)) === 0) return true
     }
     return false
