@@ -53,7 +53,7 @@ function peakRows(saved: Saved): string[][] {
   const jobs = rates('jobs', 'postgres-jobs', 'bullmq-jobs')
   return [
     comparedRow('peak typed requests/s, 2 processes', requests, 'NATS, untyped:', Math.max),
-    comparedRow('peak jobs/s, on PostgreSQL', jobs, 'BullMQ/Redis', Math.max),
+    comparedRow('peak jobs/s, Nodosum on PostgreSQL', jobs, 'BullMQ/Redis', Math.max),
   ]
 }
 
@@ -126,11 +126,19 @@ function sizeTable(saved: Saved): string {
   return markdownTable(
     ['requests of 1 KB to a handler that waits 30 ms', ...Object.values(sizes)],
     [
-      row('calls a second, in all', (name) => figureText(trafficOf(name)?.perSecond)),
-      row('CPU per call, ms', (name) => withNats(besideNats(saved, name, 'cpuUs', 1_000))),
+      row('calls a second in the whole cluster, not a maximum', (name) =>
+        figureText(trafficOf(name)?.perSecond),
+      ),
+      row('CPU per call, including idle work, ms', (name) =>
+        withNats(besideNats(saved, name, 'cpuUs', 1_000)),
+      ),
       row('CPU per process, % of a core', (name) => withNats(corePercent(name))),
-      row('p99, ms', (name) => withNats(besideNats(saved, name, 'p99Ms'))),
-      row('p99 after a cold start, ms', (name) => withNats(besideNats(saved, name, 'coldP99Ms'))),
+      row('warm p99, including the handler, ms', (name) =>
+        withNats(besideNats(saved, name, 'p99Ms')),
+      ),
+      row('p99 just after all have started, ms', (name) =>
+        withNats(besideNats(saved, name, 'coldP99Ms')),
+      ),
       row('failed calls in all rounds', (name) => failedCallsText(ownRuns(saved, name))),
       row('connections', (name) => connectionsText(saved, name)),
     ],
