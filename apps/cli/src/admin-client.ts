@@ -187,7 +187,7 @@ export class AdminClient {
     }
     throw new NoAdminPort(
       'unavailable',
-      `No admin port found on this machine at ports ${first} to ${first + portsTried - 1}. Start a node with the admin option, or pass --url http://HOST:PORT. Without an admin port, set DATABASE_URL and NODOSUM_SECRET`,
+      `No admin port found on this machine at ports ${first} to ${first + portsTried - 1}. To connect without one, set DATABASE_URL and NODOSUM_SECRET to the values that your nodes use. Otherwise start a node with the admin option, or pass --url http://HOST:PORT`,
     )
   }
 
