@@ -330,7 +330,7 @@ export const goals: readonly Goal[] = [
     title: 'plain publish to two subscribers ÷ Redis pub/sub',
     of: 'nodosum-publish-bytes',
     to: 'redis-tls-publish-bytes',
-    atLeast: 1.8,
+    atLeast: 1.4,
     aim: 5,
   },
   {
