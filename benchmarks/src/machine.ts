@@ -14,6 +14,13 @@ export interface Machine {
   readonly memoryGiB: number
 }
 
+/** The last commit that changed the libraries. An edit of a page or a test must not set earlier rounds aside. */
+export function libraryCommit(cwd: string = process.cwd()): string {
+  const paths = ['packages/*/src/*', 'packages/*/package.json', 'pnpm-lock.yaml']
+  const args = ['log', '-1', '--format=%H', '--', ...paths]
+  return execFileSync('git', args, { cwd, encoding: 'utf8' }).trim()
+}
+
 export function machine(): Machine {
   const git = (...args: string[]): string => execFileSync('git', args, { encoding: 'utf8' }).trim()
   return {

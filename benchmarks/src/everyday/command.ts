@@ -1,12 +1,11 @@
 /** `npm run bench -- --everyday`, and the fit of `--render`. */
-import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { buildRelease } from '../../../chaos/src/releases.ts'
 import type { Flags } from '../command-line.ts'
 import { goalLines } from '../goal-table.ts'
 import { casesOfGoal, goalBaseline, isFailure } from '../goals.ts'
-import { machine } from '../machine.ts'
+import { libraryCommit, machine } from '../machine.ts'
 import { buildPackages, installPeers } from '../prepare.ts'
 import { saveSparseCosts } from '../report.ts'
 import { calibrationSamples, errorOf, fitSparseCosts } from './capacity-fit.ts'
@@ -85,8 +84,7 @@ function prepare(
   const releaseEntry = pathToFileURL(join(release, 'packages/nodosum/dist/index.js')).href
   if (subjects.includes('nats')) installPeers()
   if (!flags.built && !flags.brief) buildPackages()
-  const tree = execFileSync('git', ['rev-parse', 'HEAD:packages'], { encoding: 'utf8' }).trim()
-  const versions: Readonly<Record<string, string>> = { nodosum: tree, baseline }
+  const versions: Readonly<Record<string, string>> = { nodosum: libraryCommit(), baseline }
   const measuredOn = machine()
   const seconds = flags.brief ? 1 : (flags.seconds ?? 10)
   return async (run) => {

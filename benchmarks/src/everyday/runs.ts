@@ -29,7 +29,7 @@ export interface Run {
   readonly subject: string
   /** The start of the round. Only runs of the same round are divided by each other. */
   readonly round: string
-  /** The Git tree of the packages for Nodosum, the commit for the baseline, and otherwise empty. */
+  /** The Git object that identifies the code of Nodosum or of the baseline, and otherwise empty. */
   readonly version: string
   readonly machine: Machine
   readonly traffic: EverydayCase

@@ -1,0 +1,31 @@
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { libraryCommit } from '../src/machine.ts'
+
+it('rounds belong to the same code until a source or a dependency changes', () => {
+  const cwd = mkdtempSync(join(tmpdir(), 'nodosum-library-commit-'))
+  onTestFinished(() => rmSync(cwd, { recursive: true }))
+  const settings = ['user.name=test', 'user.email=test@example.org', 'commit.gpgSign=false']
+  const git = (...args: string[]) =>
+    execFileSync('git', [...settings.flatMap((one) => ['-c', one]), ...args], {
+      cwd,
+      stdio: 'pipe',
+    })
+  const versionAfterAdding = (path: string) => {
+    mkdirSync(dirname(join(cwd, path)), { recursive: true })
+    writeFileSync(join(cwd, path), path)
+    git('add', '.')
+    git('commit', '-m', path)
+    return libraryCommit(cwd)
+  }
+  git('init')
+
+  const first = versionAfterAdding('packages/a/src/index.ts')
+  expect(versionAfterAdding('packages/a/ARCHITECTURE.md')).toBe(first)
+  expect(versionAfterAdding('packages/a/test/index.test.ts')).toBe(first)
+  const later = ['packages/a/src/core/part.ts', 'packages/a/package.json', 'pnpm-lock.yaml']
+  expect(new Set([first, ...later.map(versionAfterAdding)]).size).toBe(4)
+})
