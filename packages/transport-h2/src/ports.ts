@@ -87,7 +87,7 @@ export interface Link {
   readonly sentBytes: number
   /** Starts the HTTP/2 session. Call it once, after the `secured` event. */
   startSession(events: SessionEvents): EngineSession
-  /** If a write to the socket is unfinished, reads from it until that write ends, and returns true. */
+  /** Reads from the socket even if a write to it is unfinished or has failed. Returns true if one is unfinished. */
   keepReading(): boolean
   /** Rejects the peer without starting a session: sends these bytes, then half-closes the socket. */
   refuse(bytes: Uint8Array): void

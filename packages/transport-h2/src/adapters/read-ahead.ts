@@ -2,6 +2,9 @@
  * Node's HTTP/2 stops reading a socket while a write to it is unfinished. If both ends write more than the
  * kernel's buffers have room for, neither reads again. No write size is safe, since the buffers may be full
  * already. It is enough that one end keeps reading: the other's write then finishes, and it reads too.
+ *
+ * It also ignores a write that fails, as after a reset. The next write then never finishes, although nothing is
+ * queued, and the socket would neither read nor close until the idle timeout.
  */
 import type { Socket } from 'node:net'
 
@@ -50,7 +53,11 @@ export class ReadAhead {
       if (!this.#socket.destroyed && !this.#socket.connecting) warnOfMissingFields()
       return false
     }
-    if (handle.writeQueueSize === 0) return false
+    if (handle.writeQueueSize === 0) {
+      // This has no effect on a socket that is reading. One whose write has failed now reads why, and closes.
+      handle.readStart()
+      return false
+    }
     const { bytesWritten, bytesRead } = this.#socket
     if (bytesWritten !== this.#start.bytesWritten) this.#start = { bytesWritten, bytesRead }
     // No window update can leave during the write, so only a peer that ignores flow control sends this much.

@@ -7,7 +7,8 @@ const intervalMinMs = 10
 const intervalMaxMs = 500
 
 /**
- * Keeps a link reading while its write is unfinished, which prevents a deadlock with a peer that is writing too.
+ * Keeps a link reading while its write is unfinished, which prevents a deadlock with a peer that is writing too,
+ * and reveals a reset that a write has met.
  * It polls, because Node starts writes by itself, for example when a window update arrives, and reports none.
  */
 export class WriteWatch {

@@ -148,6 +148,32 @@ describe('a connection that is reset', () => {
       expect(counters).toMatchObject({ lost: 1, violations: 0 })
     }
   })
+
+  it.each(['dialer', 'acceptor'] as const)(
+    'is lost at once if a write of the %s meets the reset before a read does',
+    async (role) => {
+      // Neither a keep-alive nor the idle timeout can reveal the loss before the test ends.
+      const options = { idleTimeoutMs: 600_000, keepAliveMs: 200_000 }
+      const node = await listen({ options })
+      const cable = await Cable.lay(() => node.address)
+      closers.push(() => cable.close())
+      const dialer = await start({ options }).connect(cable.address)
+      await until('it is accepted', () => node.accepted.length === 1)
+      const ends = { dialer, acceptor: node.accepted[0] as Connection }
+      const stream = ends[role].openStream()
+      stream.write(Buffer.from('hello'))
+      await until('both ends have the stream', () =>
+        Object.values(ends).every((end) => end.stats().streams === 1),
+      )
+      await ends[role].ping()
+      // HTTP/2 sends in the check phase. From the poll phase, where the ping ended, that precedes the next read.
+      stream.write(Buffer.alloc(1_000_000))
+      cable.reset()
+      const { error } = await ends[role].closed
+      expect(error?.message).toContain('closed the connection unexpectedly')
+    },
+    20_000,
+  )
 })
 
 describe('closing', () => {
