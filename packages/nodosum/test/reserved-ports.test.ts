@@ -4,6 +4,7 @@ import { Server } from 'node:net'
 import { afterEach, expect, it, vi } from 'vitest'
 import { rejection, startNode } from '../../../tests/support/start-nodes.ts'
 import { freePorts } from '../../../tools/test-support/src/free-ports.ts'
+import { diagnose } from '../src/diagnosis.ts'
 import { generateSecret } from '../src/index.ts'
 
 afterEach(() => void vi.restoreAllMocks())
@@ -49,4 +50,13 @@ it('never replaces a configured port', async () => {
   const refused = reserve((one) => one === port)
   expect((await rejection(optionsAt(port))).code).toBe('ERR_NODOSUM_LISTEN_FAILED')
   expect(refused).toEqual([port])
+})
+
+it('finds no problem with port 0 in a diagnosis, if TCP cannot use the port that the system picks', async () => {
+  const refused = reserve((_, isPicked) => isPicked)
+  const findings: unknown[] = []
+  for await (const finding of diagnose({ cluster: 'shop', ...optionsAt(0) }, undefined))
+    findings.push(finding)
+  expect(refused).not.toEqual([])
+  expect(findings).toContainEqual(expect.objectContaining({ check: 'port', status: 'ok' }))
 })

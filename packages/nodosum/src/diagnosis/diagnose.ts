@@ -64,7 +64,7 @@ export async function* diagnose(
   const cluster = config.cluster as ClusterName
   const join = config.access?.join
   const shared = { cluster, ring, random, host: listen.host, identity, match, join, scheduler }
-  const held = await holdPort(listen, udpPings(shared))
+  const held = await holdPort(listen, udpPings(shared), random)
   try {
     const isTaken = held.error?.details.errno === 'EADDRINUSE'
     const holder = isTaken

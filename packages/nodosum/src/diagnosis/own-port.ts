@@ -1,7 +1,8 @@
 import { createServer, type Server } from 'node:net'
-import { type HostPort, isNodosumError, type NodosumError } from '@nodosum/kernel'
+import { type HostPort, isNodosumError, type NodosumError, type Random } from '@nodosum/kernel'
 import { type PingDependencies, respondToPings } from '@nodosum/membership/internal'
 import { bindUdpPort, listenFailed } from '@nodosum/transport'
+import { atFreePort } from '../wiring/free-port.ts'
 
 /** The node's port, bound during a diagnosis so that peers can probe it. */
 export interface OwnPort {
@@ -11,12 +12,18 @@ export interface OwnPort {
   close(): Promise<void>
 }
 
-export async function holdPort(listen: HostPort, dependencies: PingDependencies): Promise<OwnPort> {
+export async function holdPort(
+  listen: HostPort,
+  dependencies: PingDependencies,
+  random: Random,
+): Promise<OwnPort> {
+  const holdFree = (wanted: HostPort): Promise<Omit<OwnPort, 'error'>> =>
+    atFreePort(wanted, random, (address) => hold(address, dependencies))
   try {
-    return { ...(await hold(listen, dependencies)), error: null }
+    return { ...(await holdFree(listen)), error: null }
   } catch (error) {
     if (!isNodosumError(error, 'ERR_NODOSUM_LISTEN_FAILED')) throw error
-    return { ...(await hold({ host: '0.0.0.0', port: 0 }, dependencies)), error }
+    return { ...(await holdFree({ host: '0.0.0.0', port: 0 })), error }
   }
 }
 

@@ -23,6 +23,7 @@ import {
 import { createH2OverStreams, createH2Transport, type H2OverStreams } from '@nodosum/transport-h2'
 import type { NodeConfig } from '../config/node-options.ts'
 import { Cleanup } from './cleanup.ts'
+import { atFreePort } from './free-port.ts'
 import type { Partition } from './partition.ts'
 
 /** The ports, transports and connections of a node. */
@@ -76,36 +77,15 @@ const relayedTimes = { keepAliveMs: 150_000, idleTimeoutMs: 600_000 }
 /** HTTP/2 needs less CPU time on every link without packet loss. See decision 0051. */
 const autoOrder = ['h2', 'quic'] as const
 
-/** Attempts to find a port that is free for both UDP and TCP, when the option is 0. */
-const portTriesMax = 32
-
-/**
- * The system picks the first ports, and the rest are random ones from IANA's dynamic range. Windows hands out UDP ports
- * in ascending order, and Hyper-V reserves blocks of 100 or more for TCP alone.
- */
-const systemPortTries = 4
-const dynamicPorts = [49_152, 65_535] as const
-
 /**
  * Binds one port number for UDP and TCP, and listens on every available transport.
  *
  * @throws `LISTEN_FAILED`; `TRANSPORT_UNAVAILABLE` if QUIC was requested and does not load
  */
 export async function openNetwork(parts: NetworkParts): Promise<Network> {
-  const { listen, random } = parts
-  let firstError: unknown
-  for (let tries = 1; ; tries++) {
-    const port = tries <= systemPortTries ? listen.port : random.integer(...dynamicPorts)
-    try {
-      return await openAtOnePort({ ...parts, listen: { ...listen, port } })
-    } catch (error) {
-      const isTaken = isNodosumError(error, 'ERR_NODOSUM_LISTEN_FAILED')
-      if (!isTaken || listen.port !== 0) throw error
-      // If the address is at fault, a random port in the message would mislead.
-      firstError ??= error
-      if (tries === portTriesMax) throw firstError
-    }
-  }
+  return await atFreePort(parts.listen, parts.random, (listen) =>
+    openAtOnePort({ ...parts, listen }),
+  )
 }
 
 async function openAtOnePort(parts: NetworkParts): Promise<Network> {
