@@ -52,6 +52,7 @@ type SystemAbility =
   | 'permissions and links of files'
   | 'facts in /proc'
   | 'loopback addresses beside 127.0.0.1'
+  | 'error from getpeername after a reset'
   | 'binding of QUIC'
   | 'the program script of Linux'
 
@@ -63,6 +64,7 @@ const abilities: Readonly<Record<SystemAbility, boolean>> = {
   'permissions and links of files': process.platform !== 'win32',
   'facts in /proc': existsSync('/proc/net/udp'),
   'loopback addresses beside 127.0.0.1': process.platform !== 'darwin',
+  'error from getpeername after a reset': process.platform !== 'win32',
   'binding of QUIC': hasQuic(),
   /** `script` runs a command in a terminal. Its flags differ on other platforms. */
   'the program script of Linux': process.platform === 'linux',

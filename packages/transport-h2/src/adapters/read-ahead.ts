@@ -17,6 +17,8 @@ export function readAheadBytesMax(connectionWindowBytes: number): number {
 interface TcpHandle {
   readonly writeQueueSize?: number
   readStart?(): unknown
+  /** Returns 0, or the system's error number. */
+  getpeername?(address: object): number
 }
 
 let hasWarned = false
@@ -54,8 +56,9 @@ export class ReadAhead {
       return false
     }
     if (handle.writeQueueSize === 0) {
-      // This has no effect on a socket that is reading. One whose write has failed now reads why, and closes.
-      handle.readStart()
+      // A socket that was reset has no peer address. It now reads why, and closes. Others must stay as they are:
+      // after a protocol error, Node 22 only stops reading, and leaves the connection to the idle timeout.
+      if ((handle.getpeername?.({}) ?? 0) !== 0) handle.readStart()
       return false
     }
     const { bytesWritten, bytesRead } = this.#socket

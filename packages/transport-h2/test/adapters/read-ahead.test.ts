@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { expect, it, onTestFinished, vi } from 'vitest'
+import { requireAbilities } from '../../../../tools/test-support/src/system-programs.ts'
 import { ReadAhead, readAheadBytesMax } from '../../src/adapters/read-ahead.ts'
 
 const windowBytes = 65_536
@@ -35,6 +36,22 @@ it('detects an unfinished write, and disconnects a peer that exceeds the limit d
     readAhead.keepReading()
     expect(socket.destroyed).toBe(isDestroyed)
   }
+})
+
+it('resumes a stopped socket without an unfinished write only once it has been reset', async () => {
+  requireAbilities('error from getpeername after a reset')
+  const { socket, peer } = await connected()
+  const handle = (socket as Socket & { _handle: { readStart(): void; readStop(): void } })._handle
+  const readAhead = new ReadAhead(socket, windowBytes)
+  // The socket starts to read on the next tick. HTTP/2 stops it in the same way.
+  await new Promise(setImmediate)
+  handle.readStop()
+  const readStart = vi.spyOn(handle, 'readStart')
+  readAhead.keepReading()
+  expect(readStart).not.toHaveBeenCalled()
+
+  peer.resetAndDestroy()
+  await expect.poll(() => readAhead.keepReading() || socket.destroyed).toBe(true)
 })
 
 it('warns once if a socket lacks the private fields, and not for a socket that is closed', async () => {

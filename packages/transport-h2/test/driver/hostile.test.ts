@@ -32,7 +32,6 @@ async function flood(socket: TLSSocket, next: (round: number) => Buffer): Promis
     }
     await new Promise((resolve) => setImmediate(resolve))
   }
-  await gone
   return sent
 }
 

@@ -1,6 +1,7 @@
 import { isNodosumError } from '@nodosum/kernel'
 import type { Connection } from '@nodosum/transport'
 import { describe, expect, it } from 'vitest'
+import { requireAbilities } from '../../../../tools/test-support/src/system-programs.ts'
 import { encodeCloseMessage } from '../../src/wire/close-message.ts'
 import { streamPath } from '../../src/wire/request-path.ts'
 import { Cable } from '../cable.ts'
@@ -152,6 +153,7 @@ describe('a connection that is reset', () => {
   it.each(['dialer', 'acceptor'] as const)(
     'is lost at once if a write of the %s meets the reset before a read does',
     async (role) => {
+      requireAbilities('error from getpeername after a reset')
       // Neither a keep-alive nor the idle timeout can reveal the loss before the test ends.
       const options = { idleTimeoutMs: 600_000, keepAliveMs: 200_000 }
       const node = await listen({ options })
