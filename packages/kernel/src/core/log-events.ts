@@ -99,6 +99,11 @@ const events = {
     levels: ['warn'],
     meaning: 'Discovery skipped entries that are not valid addresses.',
   },
+  'drain.own_calls': {
+    levels: ['warn'],
+    meaning:
+      'After half of its time, a drain is waiting only for `count` calls that this node has made.',
+  },
   'gossip_key.installed': {
     levels: ['info', 'warn'],
     meaning: 'A gossip key was installed; `warn` if some members lack it.',

@@ -75,6 +75,7 @@ export class DrainRun {
   readonly #startedMs: number
   readonly #inFlightAtStart: number
   readonly #droppedAtStart: number
+  #hasWarned = false
 
   /** @param announce marks this node as draining in membership */
   constructor(
@@ -123,8 +124,10 @@ export class DrainRun {
     const finishCalls = (spareMs: number): Promise<void> =>
       this.waitWhile(() => {
         const isWaiting = (awaitsPeers() || isBusy()) && this.leftMs() > spareMs
-        if (isWaiting && !this.#isOver()) others.waiting?.()
-        return isWaiting
+        if (!isWaiting || this.#isOver()) return isWaiting
+        others.waiting?.()
+        if (!holdsLocks() && !states.isBusy) this.#warnOfOwnCalls()
+        return true
       })
     const backlogMoved = this.#handOff(false)
     await this.#pause(options.drainNoticeMs)
@@ -155,6 +158,18 @@ export class DrainRun {
 
   readonly #isOver = (): boolean =>
     this.leftMs() <= 0 || this.#terms.isClosing() || this.#terms.undone.aborted
+
+  /** A draining node still serves its program, so a timer whose calls overlap keeps it busy until the deadline. */
+  #warnOfOwnCalls(): void {
+    const { scheduler, drain, logger } = this.#environment
+    if (this.#hasWarned || scheduler.nowMs() < drain.halfwayMs) return
+    const count = this.#messaging.work.ownCalls
+    if (count === 0) return
+    this.#hasWarned = true
+    const calls = count === 1 ? '1 call' : `${count} calls`
+    const message = `the drain is still waiting for ${calls} that this node has made; if a timer or loop keeps making calls, stop it when node.readiness().status is "draining"`
+    logger.warn({ event: 'drain.own_calls', count }, message)
+  }
 
   async #pause(ms: number): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>()

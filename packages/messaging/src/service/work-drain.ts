@@ -29,6 +29,11 @@ export class WorkDrain {
     return this.#environment.drops.total + this.#environment.drain.refused
   }
 
+  /** The number of outgoing calls in flight, or 0 while a handler runs that may have made them. */
+  get ownCalls(): number {
+    return this.#applications.busy + this.#topics.unfinished > 0 ? 0 : this.#links.inFlight
+  }
+
   /** Asks the peers to route their calls elsewhere. Call it when membership announces the drain. */
   announce(deadlineMs: number): void {
     const { drain, scheduler } = this.#environment
