@@ -63,6 +63,13 @@ test("derives the level from the nodes' reports when no thresholds are given", a
   expect(levelOf('certificates', checks('certificate', 'fail'))).toBe('critical')
   const account = { ...report.account, unknownNew: 2 }
   expect(rules.unknown({ ...report, account }, none).level).toBe('critical')
+  // A node without `admin` cannot date the outcomes from before the first command.
+  const undated = { ...report.account, unknown: 3, unknownNew: 0 }
+  expect(rules.unknown({ ...report, account: undated }, none)).toMatchObject({
+    level: 'ok',
+    text: '0 unknown outcomes in the last 15 min, and 3 that are older or have no recorded time',
+  })
+  expect(rules.unknown(report, none).text).toBe('0 unknown outcomes in the last 15 min')
   const result = { name: '', text: '', figure: null }
   const all = (['ok', 'unknown', 'warning'] as const).map((level) => ({ ...result, level }))
   expect(worstOf(all)).toBe('warning')

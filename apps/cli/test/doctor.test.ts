@@ -16,6 +16,14 @@ test("checks a program's options and ends with the cause and the remedy", async 
   expect(stdout).toMatch(/\n\nCause: wrong options: .*shop\.crt.*\nRemedy: /s)
 })
 
+test('suggests passing the program if the variables alone are not enough', async () => {
+  const hint = 'nodosum doctor app.ts'
+  const bare = await nodosum(['doctor'], {})
+  expect(bare.code).toBe(1)
+  expect(bare.stdout.trim().split('\n').at(-1)).toContain(hint)
+  expect((await runExecutable(['doctor', shop])).stdout).not.toContain(hint)
+})
+
 test('reports a healthy cluster as healthy', async () => {
   const developmentDirectory = mkdtempSync(join(tmpdir(), 'nodosum-doctor-'))
   onTestFinished(() => rmSync(developmentDirectory, { recursive: true }))

@@ -127,10 +127,17 @@ function certificates({ nodes, atMs }: ClusterReport, thresholds: Thresholds): C
   return { name, level, text, figure: { name: 'certificate_days', value: days, ...thresholds } }
 }
 
-function unknown({ account: { unknownNew } }: ClusterReport, thresholds: Thresholds): CheckResult {
+function unknown({ account }: ClusterReport, thresholds: Thresholds): CheckResult {
+  const { unknownNew } = account
   const level =
     levelOf(thresholds, (limit) => unknownNew > limit) ?? (unknownNew > 0 ? 'critical' : 'ok')
-  const text = `${unknownNew} unknown outcomes in the last 15 min`
+  // A node without `admin` records times only from the first command on, so some of these may be recent.
+  const others = account.unknown - unknownNew
+  const rest =
+    others > 0
+      ? `, and ${others} that ${others === 1 ? 'is older or has' : 'are older or have'} no recorded time`
+      : ''
+  const text = `${unknownNew} unknown outcomes in the last 15 min${rest}`
   return {
     name: 'unknown',
     level,

@@ -14,6 +14,9 @@ type Result = Finding | Conclusion
 /** The node probes its peers before it responds, and each probe may take a few seconds. */
 const nodeTimeoutMs = 60_000
 
+const programHint =
+  'or pass the program that sets them, as in "nodosum doctor app.ts"; without one, only NODOSUM_* variables count'
+
 export function doctor(program: Command): void {
   const command = adminCommand(program, {
     usage: 'doctor',
@@ -34,7 +37,12 @@ export function doctor(program: Command): void {
 
 async function* resultsOf(argv: readonly string[], flags: Flags): AsyncGenerator<Result> {
   if ((flags.url ?? flags.member ?? flags.via) === undefined) {
-    for await (const data of examineOptions('doctor', argv, flags)) yield data as Result
+    const hasOnlyVariables = argv.length === 0 && flags.file === undefined
+    for await (const data of examineOptions('doctor', argv, flags)) {
+      const result = data as Result
+      const lacksProgram = hasOnlyVariables && result.cause === 'wrong options'
+      yield lacksProgram ? { ...result, remedy: `${result.remedy}, ${programHint}` } : result
+    }
     return
   }
   if (argv.length > 0 || flags.file !== undefined) {
