@@ -32,7 +32,7 @@ async function drainBesideTimer(stopsWhenDraining: boolean) {
   const drained = a.drain({ deadlineMs: 4_000 })
   for (let tick = 0; tick < 45; tick++) {
     await cluster.advance(50)
-    if (!stopsWhenDraining || a.readiness().status !== 'draining') call()
+    if (!stopsWhenDraining || a.readiness().status === 'ok') call()
     await cluster.advance(50)
     waiting.shift()?.()
   }
@@ -50,6 +50,21 @@ it('a drain serves the requests of a timer until its deadline, and logs that cau
 it('a timer that pauses when the node drains causes no delay and no warning', async () => {
   const { report, warnings } = await drainBesideTimer(true)
   expect([report.complete, report.durationMs < 1_000, warnings]).toEqual([true, true, []])
+})
+
+it('readiness is never ok from the start of a drain on, so such a timer stays paused', async () => {
+  const { cluster, a } = await start()
+  const statuses: string[] = []
+  const read = () => statuses.push(a.readiness().status)
+  read()
+  const drained = a.drain()
+  read()
+  await cluster.run(drained)
+  read()
+  const closed = a.close()
+  read()
+  await cluster.run(closed)
+  expect(statuses).toEqual(['ok', 'draining', 'draining', 'fail'])
 })
 
 it('a slow handler beside an outgoing call is not reported as a timer', async () => {

@@ -167,7 +167,7 @@ export class DrainRun {
     if (count === 0) return
     this.#hasWarned = true
     const calls = count === 1 ? '1 call' : `${count} calls`
-    const message = `the drain is still waiting for ${calls} that this node has made; if a timer or loop keeps making calls, stop it when node.readiness().status is "draining"`
+    const message = `the drain is still waiting for ${calls} that this node has made; if a timer or loop keeps making calls, pause it unless node.readiness().status is "ok"`
     logger.warn({ event: 'drain.own_calls', count }, message)
   }
 
