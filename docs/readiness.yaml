@@ -882,7 +882,7 @@ requirements:
     requirement: 100 or more nodes without degradation
     status: partial
     where: benchmarks/src/everyday
-    note: "Among 100 processes on two cores of a 2 GHz Xeon, the first seconds saturate the cores: calls time out at 150 a second, and can at 75. On an AMD EPYC that is twice as fast, no request fails from a cold start, with or without hubs, and a call costs about a third more CPU time than among 10 at the same rate per process. The cost of a publish grows with its subscribers, and the peak throughput of the shared cores falls. The load scenario few-links, which relays instead of using hubs, misses its latency limit. Nothing has been measured across several machines."
+    note: "Among 100 processes on two cores of a 2 GHz Xeon, the first seconds saturate the cores: calls time out at 150 a second, and can at 75. On an AMD EPYC that is twice as fast, no request fails from a cold start, with or without hubs, and a call costs somewhat more CPU time than among 10 at the same rate per process. The cost of a publish grows with its subscribers, and the peak throughput of the shared cores falls. The load scenario few-links, which relays instead of using hubs, misses its latency limit. Nothing has been measured across several machines."
     tests: [tests/hubs/routing.test.ts, tests/hubs/faults.test.ts, tests/hubs/joining.test.ts]
     benchmarks: [cold-100, hubs-100, sparse-10, cluster-100]
   - id: 5.2.5
