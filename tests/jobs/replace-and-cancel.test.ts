@@ -1,9 +1,9 @@
 // @module-tag ci
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { collectingLogger } from '../../packages/store/test/postgres-set-up.ts'
 import { onePostgres } from '../../tools/test-support/src/postgres-server.ts'
 import { numbered } from './job-cluster.ts'
-import { hourMs, inTransaction, reportCluster, reports } from './report-cluster.ts'
+import { coded, hourMs, inTransaction, reportCluster, reports } from './report-cluster.ts'
 
 const postgres = onePostgres()
 const id = 'report'
@@ -72,6 +72,39 @@ describe.each([
     ])
     expect(await run(web.jobs.purge(reports, { state: 'cancelled' }))).toBe(1)
     expect(await cancelled()).toEqual([])
+  })
+
+  it('a waiter whose replacement is cancelled does not go back to the earlier job', async () => {
+    const { web, run, started } = await reportCluster({ store })
+    await run(web.enqueue(reports.export, 'held', { id }))
+    const { end } = await started(1)
+    await run(web.enqueue(reports.export, 'second', { id, replace: true }))
+    const signal = AbortSignal.timeout(10_000)
+    const result = web.jobs.result(reports.export, id, { signal }).catch((error) => error)
+    await run(web.jobs.get(reports.export, id))
+    await run(web.enqueue(reports.export, 'third', { id, replace: true }))
+    await run(web.jobs.cancel(reports.export, id))
+    expect(await run(result)).toMatchObject(coded('JOB_CANCELLED'))
+    expect(await run(web.jobs.get(reports.export, id))).toMatchObject({ state: 'running' })
+    end.resolve()
+  })
+
+  it('a waiter follows a replacement that has started, although a later one is cancelled', async () => {
+    const { cluster, web, run, started } = await reportCluster({
+      store,
+      handle: ({ context }) => context.progress(1),
+    })
+    await run(web.enqueue(reports.export, 'first', { id, delayMs: hourMs }))
+    const onProgress = vi.fn()
+    const result = web.jobs.result(reports.export, id, { onProgress }).catch((error) => error)
+    await run(web.jobs.get(reports.export, id))
+    await run(web.enqueue(reports.export, 'held', { id, replace: true }))
+    const { end } = await started(1)
+    await run(web.enqueue(reports.export, 'third', { id, replace: true }))
+    await run(web.jobs.cancel(reports.export, id))
+    await cluster.until('the waiter follows', () => onProgress.mock.calls.length > 0)
+    end.resolve()
+    expect(await run(result)).toBe('HELD')
   })
 
   it('a job that postpones itself gives way to a replacement that is due', async () => {

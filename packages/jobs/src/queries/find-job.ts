@@ -23,6 +23,8 @@ export interface MessageLookup extends Pick<JobAddress, 'id' | 'withLabels'> {
   readonly withStacks?: true
 }
 
+type PlacedStatus = Omit<FoundJob, 'isShared'>
+
 /** Looks up an unfinished or dead job by its message id. */
 export async function getJob(lookup: MessageLookup, context: QueryContext): Promise<Job | null> {
   const row = await rowOf(lookup.id, context)
@@ -41,11 +43,18 @@ export async function rowOf(
 
 /** Like `getJob`, but also by the caller's own id, and for a job that has finished. */
 export async function findJob(
-  { id, of, withLabels = false, withReplaced = false, withoutResult = false }: JobAddress,
+  {
+    id,
+    of,
+    withLabels = false,
+    withReplaced = false,
+    withoutResult = false,
+    fromPosition,
+  }: JobAddress,
   context: QueryContext,
 ): Promise<FoundJob | null> {
   const { store, self } = context
-  let status: EncodedStatus | null = null
+  let status: PlacedStatus | null = null
   // The store would take an id that ends with `~` for a unique key.
   if (of === undefined ? !id.endsWith('~') : isGeneratedId(id))
     status = await statusOf(id, withLabels, context)
@@ -53,11 +62,22 @@ export async function findJob(
     status = await statusOf(replacedIdOf(id), withLabels, context)
   if (status !== null && !isOf(status, of)) status = null
   if (status === null && of !== undefined && store.has.sharedJobs)
-    status = await statusOf(uniqueKeyOf(of.application, of.method, id), withLabels, context)
+    status = await statusOfKey(
+      uniqueKeyOf(of.application, of.method, id),
+      fromPosition ?? 0,
+      withLabels,
+      context,
+    )
   if (status === null) return null
   authorizeJob(status, context)
   if (withoutResult) status = { ...status, result: undefined }
-  return { ...status, node: self, isShared: store.isShared }
+  const { position, ...shown } = status
+  return {
+    ...shown,
+    node: self,
+    isShared: store.isShared,
+    ...(fromPosition !== undefined && { position }),
+  }
 }
 
 /** Without its encryption key, a job's method is unknown. */
@@ -80,11 +100,27 @@ async function describe(
   return { ...job, state: 'running', runAtMs: null, attempts: job.attempts + 1 }
 }
 
+/**
+ * A key stands for its newest unfinished job. If that is older than the job that a waiter has lost, the replacement has
+ * already ended, and the waiter needs its outcome instead. Positions give that order without a clock.
+ */
+async function statusOfKey(
+  key: string,
+  fromPosition: number,
+  withLabels: boolean,
+  context: QueryContext,
+): Promise<PlacedStatus | null> {
+  const status = await statusOf(key, withLabels, context)
+  if (status?.position === undefined || status.position >= fromPosition) return status
+  const latest = await context.store.shared.latestOf(key)
+  return latest === null ? null : await statusOf(latest, withLabels, context)
+}
+
 async function statusOf(
   id: string,
   withLabels: boolean,
   context: QueryContext,
-): Promise<EncodedStatus | null> {
+): Promise<PlacedStatus | null> {
   const { job, records } = await readSnapshot(id, context)
   const progress = JSON.parse(
     records.find(({ name }) => name === 'progress')?.value ?? '{}',
@@ -103,6 +139,7 @@ async function statusOf(
     id: context.parseEnvelope(job.envelope)?.features?.id ?? job.id,
     ...(await describe(job, withLabels, context)),
     ...progress,
+    position: job.position,
     finishedMs: 'diedMs' in job ? job.diedMs : null,
   }
 }

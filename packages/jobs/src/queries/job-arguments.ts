@@ -22,6 +22,8 @@ export interface JobAddress {
   readonly withReplaced?: boolean | undefined
   /** For `find`: a result that cannot be read must not hide its job from an operator. Earlier releases ignore it. */
   readonly withoutResult?: boolean | undefined
+  /** For `find` by a waiter: the `position` of the job that it last saw, or 0. Earlier releases ignore it. */
+  readonly fromPosition?: number | undefined
 }
 
 export const applicationOption: CallOption = {

@@ -66,8 +66,9 @@ export class ResultWait implements Wait {
   async lookUp(last: AwaitedJob | null): Promise<FoundJob | null> {
     const [{ find }, id] = [this.#readers, this.#id]
     const of = { application: this.application, method: this.#method.name }
-    const same = last && (await find({ of, id: last.messageId }, { node: last.node }))
-    return same !== null || last?.messageId === id ? same : await find({ of, id })
+    const fromPosition = last?.position ?? 0
+    const same = last && (await find({ of, id: last.messageId, fromPosition }, { node: last.node }))
+    return same !== null || last?.messageId === id ? same : await find({ of, id, fromPosition })
   }
 
   onProgress(progress: string, fail: (error: unknown) => void): void {

@@ -18,10 +18,15 @@ const missingMaxMs = { shared: 2_000, local: 60_000 }
 /** A job as one store has it. */
 export interface FoundJob extends EncodedStatus {
   readonly isShared: boolean
+  /** The place of an unfinished or dead job in its store. Only a lookup with `fromPosition` gets it. */
+  readonly position?: number | undefined
 }
 
 /** What a waiter retains of its job. */
-export type AwaitedJob = Pick<FoundJob, 'messageId' | 'application' | 'node' | 'isShared' | 'state'>
+export type AwaitedJob = Pick<
+  FoundJob,
+  'messageId' | 'application' | 'node' | 'isShared' | 'state' | 'position'
+>
 
 export interface Wait {
   readonly application: string
@@ -176,8 +181,8 @@ export class JobWaiters {
     if (found === null) this.#missed(waiter)
     else waiter.missingSinceMs = null
     if (found) {
-      const { messageId, application, node, isShared, state } = found
-      this.#bind(waiter, { messageId, application, node, isShared, state })
+      const { messageId, application, node, isShared, state, position } = found
+      this.#bind(waiter, { messageId, application, node, isShared, state, position })
       this.#progressed(waiter, found)
       if (found.finishedMs !== null) return this.#finish(waiter, found)
       if (messageId !== last?.messageId || node !== last.node)
