@@ -92,7 +92,12 @@ export const duplicateCode = 'DUPLICATE'
  * with the acceptor's reason if refused. Resolves with null if another connection between the two nodes wins.
  */
 export function dialHandshake(
-  options: HandshakeOptions & { offer: Offer; rejected: (reject: Reject) => void },
+  options: HandshakeOptions & {
+    offer: Offer
+    rejected: (reject: Reject) => void
+    /** Whether the dialer has got a session in the meantime that the acceptor's would replace. */
+    isOvertaken: (session: string) => boolean
+  },
 ): Promise<Established | null> {
   const { connection, self, offer } = options
   return new Promise((resolve, reject) => {
@@ -113,6 +118,10 @@ export function dialHandshake(
       if (peer.nodeId !== offer.expected) {
         const message = `expected node ${offer.expected} at ${formatRemote(connection)}, found ${peer.nodeId}`
         return exchange.fail(new NodosumError('ERR_NODOSUM_IDENTITY_MISMATCH', message))
+      }
+      if (options.isOvertaken(peer.session)) {
+        exchange.close({ reason: duplicateCode })
+        return resolve(null)
       }
       exchange.write(frameType.confirm, new Uint8Array(0))
       resolve(exchange.establish(peer, peer.session, new Attachment(offer.attachment, self.nodeId)))

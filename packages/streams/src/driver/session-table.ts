@@ -412,14 +412,22 @@ export class SessionTable {
     this.#members?.watch(connection, peer)
     const offer = createOffer(peer, entry, this.#newId)
     entry.offered = new Attachment(offer.attachment, this.#self.nodeId)
+    // A crossing dial can win, be used and lose its connection while this HELLO is on a slower route.
+    let isOvertaken = false
     const established = await dialHandshake({
       ...this.#handshake(connection),
       offer,
       rejected: ({ attachment }) => {
         entry.attachment = Math.max(entry.attachment, attachment)
       },
+      isOvertaken: (accepted) => {
+        isOvertaken =
+          entry.session !== null && ![offer.session, accepted].includes(entry.session.id)
+        return isOvertaken
+      },
     })
     entry.offered = null
+    if (isOvertaken) return attachedSession(entry) ?? (await this.#connect(peer, entry))
     if (established === null) return await this.#yieldToPeer(peer, entry)
     return this.#adopt(established) ?? (await this.#yieldToPeer(peer, entry))
   }

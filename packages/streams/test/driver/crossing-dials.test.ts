@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { settle, TestWorld } from '../nodes.ts'
+import { settle, TestWorld, untilLater, write } from '../nodes.ts'
 
 // No time passes in these tests, so a session that waits for a timeout never opens.
 
@@ -47,4 +47,26 @@ it('the loser dials again if the handshake to which it has yielded fails', async
   await settle()
   expect(outcomes.toSorted()).toEqual(['a later caller too', 'connected'])
   expect([a.dials, b.dials]).toEqual([2, 2])
+})
+
+it('a HELLO that the winner has overtaken does not replace its session', async () => {
+  const world = new TestWorld()
+  const [a, b] = [world.node('a'), world.node('b')]
+  world.holds = true
+  const ensured = b.ensure('a')
+  await settle()
+  world.holds = false
+  await a.ensure('b')
+  await settle()
+  write(b.session, b.session.control, 'first')
+  await untilLater(world, () => a.control.length === 1)
+  // The winner's route ends, as when its hub leaves, and only then does the slow route deliver.
+  a.dialFails = new Error('no route')
+  a.connection.cut()
+  world.held[0]?.()
+  await settle()
+  write(b.session, b.session.control, 'second')
+  await untilLater(world, () => a.control.length === 2)
+  expect([a.endings, b.endings]).toEqual([[], []])
+  expect(await ensured).toBe(b.session)
 })
