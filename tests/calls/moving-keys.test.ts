@@ -166,6 +166,32 @@ describe('an idempotency key', () => {
     expect(contactsOf('pay-2').length).toBeLessThanOrEqual(2)
     expect(contactsOf('pay-2')).not.toEqual([])
   })
+
+  it('makes no settled node ask once a member has left', async () => {
+    const ids = ['a', 'b', 'c']
+    const { cluster, charge, each, contactsOf } = await start([...ids, 'd'], { hubs: true })
+    // The news of the departure overtakes the last frames of the drain.
+    cluster.setNetwork({ delayMs: 5, jitterMs: 50 })
+    await each((order) => cluster.node('d').request(pay.charge, order))
+    await cluster.advance(40_000)
+    await cluster.run(cluster.node('d').drain())
+    await cluster.run(cluster.node('d').close())
+    await each(charge)
+    expect(ids.flatMap(contactsOf)).toEqual([])
+  })
+
+  it('reaches a new node of a large cluster only after its start', async () => {
+    const ids = [...'abcdefghij']
+    const { cluster, runs, charge, each, add, contactsOf } = await start(ids)
+    const receipts = await each(charge)
+    await cluster.advance(40_000)
+    await add('pay-2')
+    await cluster.advance(500)
+    expect(ids.flatMap(contactsOf)).not.toContain('pay-2')
+    await cluster.advance(40_000)
+    expect(await each(charge)).toEqual(receipts)
+    expect(runs).toHaveLength(orders.length)
+  })
 })
 
 it('an application without idempotency keys sends nothing for them', async () => {

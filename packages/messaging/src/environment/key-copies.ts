@@ -1,4 +1,4 @@
-import { type ApplicationId, isNodosumError, type NodeId } from '@nodosum/kernel'
+import { type ApplicationId, isNodosumError, type NodeId, type TimerHandle } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node/internal'
 import type { NodeContext } from '../base/node-context.ts'
 import type { Waits } from '../base/waits.ts'
@@ -27,6 +27,15 @@ const pageKeysMax = 100
 const receiversMax = 4
 /** How many keys are looked at before other work gets a turn. */
 const sliceKeys = 2_000
+/**
+ * Each member of a large cluster waits between one and three times this long for each of its peers, before it copies
+ * keys to a new one. All of them at once would hold up the calls of a process that has just started (`hubs-50-faults-keys`).
+ */
+const spreadPerPeerMs = 100
+/** Keeps the wait well within the time in which a new owner asks for its keys. */
+const spreadPeersMax = 50
+/** If more of the owners are new, a lookup may not find the earlier one, so copies do not wait. */
+const newShareMax = 1 / 3
 const retryMs = 100
 const closePollMs = 10
 /** `handOver` gives up after this long without progress. */
@@ -34,7 +43,8 @@ const stalledMs = 5_000
 /** How long the answer about a running call waits for its end. */
 const runningWaitMs = 1_000
 
-interface KeyCopiesDependencies extends Pick<NodeContext, 'self' | 'scheduler' | 'options'> {
+interface KeyCopiesDependencies
+  extends Pick<NodeContext, 'self' | 'scheduler' | 'random' | 'options'> {
   readonly waits: Waits
   readonly owners: KeyOwners
   /** The calls that this node has run. */
@@ -48,6 +58,8 @@ interface Outflow {
   /** The view for which all keys have been looked at. */
   view: KeyView
   isScanning: boolean
+  /** Starts the scan for a later view. */
+  timer: TimerHandle | null
   readonly owed: Map<NodeId, Owed>
   /** The peers to which a page is on its way, or that have just refused one. */
   readonly sending: Set<NodeId>
@@ -104,7 +116,7 @@ export class KeyCopies {
     let outflow = this.#outflows.get(application)
     if (outflow === undefined) {
       const view = this.#deps.owners.viewOf(application)
-      outflow = { view, isScanning: false, owed: new Map(), sending: new Set() }
+      outflow = { view, isScanning: false, timer: null, owed: new Map(), sending: new Set() }
       this.#outflows.set(application, outflow)
     }
     if (this.#owe(outflow, id, entry, entry.route)) this.#send(application, outflow)
@@ -140,6 +152,7 @@ export class KeyCopies {
 
   close(): void {
     this.#isClosed = true
+    for (const { timer } of this.#outflows.values()) timer?.cancel()
   }
 
   /** Handles a request of a peer. Keys pass only between the members that may run their application. */
@@ -178,7 +191,9 @@ export class KeyCopies {
     if (outflow !== undefined) this.#follow(application, outflow)
     const isRunningFor = ({ route }: CacheEntry): boolean =>
       route?.application === application && owners.ownerOf(route) === from
-    const isOwing = outflow !== undefined && (outflow.isScanning || outflow.owed.has(from))
+    const isOwing =
+      outflow !== undefined &&
+      (outflow.isScanning || outflow.view !== view || outflow.owed.has(from))
     return {
       record: known?.route ? this.#recordOf(id, known as FinishedEntry, known.route) : null,
       isDone: view.hash === ask.view && !isOwing && ![...own.running()].some(isRunningFor),
@@ -187,27 +202,37 @@ export class KeyCopies {
   }
 
   #follow(application: ApplicationId, outflow: Outflow): void {
-    if (outflow.isScanning || outflow.view === this.#deps.owners.viewOf(application)) return
-    outflow.isScanning = true
-    inRootContext(() => void this.#scan(application, outflow))
+    const { owners, self, scheduler, random } = this.#deps
+    const view = owners.viewOf(application)
+    if (this.#isClosed || outflow.isScanning || outflow.view === view) return
+    const scan = (): void => void this.#scan(application, outflow)
+    const added = view.owners.filter((node) => !outflow.view.owners.includes(node)).length
+    const mayWait =
+      view.owners.includes(self) && added > 0 && added < newShareMax * view.owners.length
+    if (!mayWait) return inRootContext(scan)
+    const peers = Math.min(view.owners.length, spreadPeersMax)
+    const delayMs = spreadPerPeerMs * peers * (1 + 2 * random.float())
+    outflow.timer ??= inRootContext(() => scheduler.after(delayMs, scan))
   }
 
   async #scan(application: ApplicationId, outflow: Outflow): Promise<void> {
     const { owners, own, scheduler } = this.#deps
-    while (!this.#isClosed && outflow.view !== owners.viewOf(application)) {
-      outflow.view = owners.viewOf(application)
-      outflow.owed.clear()
-      let seen = 0
-      for (const cache of [own, this.spare]) {
-        cache.evict(this.#expiredMs())
-        for (const [id, entry] of cache.finished()) {
-          if (entry.route?.application === application) this.#owe(outflow, id, entry, entry.route)
-          if (++seen % sliceKeys === 0)
-            await new Promise<void>((resolve) => scheduler.immediate(resolve))
-        }
+    outflow.timer?.cancel()
+    outflow.timer = null
+    outflow.isScanning = true
+    outflow.view = owners.viewOf(application)
+    outflow.owed.clear()
+    let seen = 0
+    for (const cache of [own, this.spare]) {
+      cache.evict(this.#expiredMs())
+      for (const [id, entry] of cache.finished()) {
+        if (entry.route?.application === application) this.#owe(outflow, id, entry, entry.route)
+        if (++seen % sliceKeys === 0)
+          await new Promise<void>((resolve) => scheduler.immediate(resolve))
       }
     }
     outflow.isScanning = false
+    this.#follow(application, outflow)
     this.#send(application, outflow)
   }
 

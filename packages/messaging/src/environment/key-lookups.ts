@@ -95,10 +95,10 @@ export class KeyLookups {
     return peers
   }
 
-  /** One ready member is usually enough. If that is new too, the others are asked together. */
+  /** One ready member is usually enough. In a deploy the next few may be new too, and in a new cluster all are. */
   async #walk(route: KeyRoute, idempotencyKey: string, view: KeyView): Promise<void> {
     const answered = new Map(this.#answersIn(view).done)
-    for (const readyMax of [1, askedMax]) {
+    for (const readyMax of [1, 2, askedMax]) {
       const peers = this.#nextToAsk(route, answered, readyMax)
       const found = Promise.withResolvers<void>()
       const asked = peers.map(async (peer) => {

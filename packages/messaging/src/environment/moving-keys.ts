@@ -43,9 +43,12 @@ export class MovingKeys {
 
   /** Call this after the directory shows the change. */
   memberChanged(node: NodeId): void {
-    // Behind a partition, it has served this node's keys too.
-    if (this.#departed.get(node) === this.owners.bootOf(node)) this.owners.unsettle()
-    this.#departed.delete(node)
+    // A member that has left still reports the end of its drain on its sessions.
+    if (this.#deps.directory.isPresent(node)) {
+      // Behind a partition, it has served this node's keys too.
+      if (this.#departed.get(node) === this.owners.bootOf(node)) this.owners.unsettle()
+      this.#departed.delete(node)
+    }
     this.copies.review()
   }
 
