@@ -30,8 +30,10 @@ it("lists an application's jobs behind another's backlog, exactly as a scan does
   }))
   await Promise.all([...kinds, ...backlog, ...kinds].map((job) => store.append(job)))
   const filter = { nowMs: 100, application: 'shop' }
-  const scanned = await store.jobs(filter, { after: 0, limit: 100 })
+  const all = await store.jobs({ nowMs: filter.nowMs }, { after: 0, limit: 5_000 })
+  const scanned = all.filter(({ application }) => application === 'shop')
   expect(scanned).toHaveLength(2 * kinds.length)
+  expect(await store.jobs(filter, { after: 0, limit: 100 })).toEqual(scanned)
   for (const state of states) {
     const expected = scanned.filter((job) => job.state === state)
     for (const limit of [expected.length / 2 + 1, 100]) {
@@ -42,19 +44,22 @@ it("lists an application's jobs behind another's backlog, exactly as a scan does
   }
 })
 
-it.each(states)('finds %s jobs without scanning the table or a whole index', (state) => {
-  const database = new DatabaseSync(':memory:')
-  onTestFinished(() => database.close())
-  database.exec(
-    [
-      ...creation.map((name) => statements[name as keyof typeof statements]),
-      ...Object.values(queueMigration),
-    ].join(';'),
-  )
-  const plan = database.prepare(`EXPLAIN QUERY PLAN ${listStatements[`${state}Jobs`]}`).all()
-  const reads = plan.map(({ detail }) => String(detail)).filter((step) => / messages/.test(step))
-  expect(reads.length).toBeGreaterThan(2)
-  expect(reads.filter((step) => !/^SEARCH .*\((rowid|application|due_ms)=\?/.test(step))).toEqual(
-    [],
-  )
-})
+it.each([...states, 'all'] as const)(
+  'finds %s jobs without scanning the table or a whole index',
+  (state) => {
+    const database = new DatabaseSync(':memory:')
+    onTestFinished(() => database.close())
+    database.exec(
+      [
+        ...creation.map((name) => statements[name as keyof typeof statements]),
+        ...Object.values(queueMigration),
+      ].join(';'),
+    )
+    const plan = database.prepare(`EXPLAIN QUERY PLAN ${listStatements[`${state}Jobs`]}`).all()
+    const reads = plan.map(({ detail }) => String(detail)).filter((step) => / messages/.test(step))
+    expect(reads.length).toBeGreaterThan(2)
+    expect(reads.filter((step) => !/^SEARCH .*\((rowid|application|due_ms)=\?/.test(step))).toEqual(
+      [],
+    )
+  },
+)

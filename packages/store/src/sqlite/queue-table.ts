@@ -35,7 +35,7 @@ export const jobColumns: string = `position, id, application, envelope, length(p
 const head = `SELECT position FROM messages INDEXED BY turns WHERE ${ready}`
 const headOrder = `ORDER BY application, route, priority DESC, ${place} LIMIT 1`
 
-/** Selects a page of one application's jobs in one state from the rows that a query on indexes yields. */
+/** Selects a page of one application's jobs from the rows that a query on indexes yields. */
 function listAmong(...sources: readonly string[]): string {
   const pages = sources.map(
     (source) => `SELECT * FROM (SELECT position FROM messages INDEXED BY ${source}
@@ -142,14 +142,20 @@ export const queueStatements = {
     expires_ms = expires_ms + max(0, ? - coalesce(run_at_ms, accepted_ms)) WHERE ${pendingId}`,
 }
 
-export const listStatements: Readonly<Record<`${Exclude<JobState, 'dead'>}Jobs`, string>> = {
-  waitingJobs: listAmong(
-    claimedRows,
-    lostRows,
-    `turns WHERE ${ready} AND route <> 'lost'`,
-    timedRows.waiting,
-  ),
-  delayedJobs: listAmong(claimedRows, timedRows.delayed),
-  retryingJobs: listAmong(claimedRows, timedRows.retrying),
-  runningJobs: listAmong(claimedRows, lostRows, timedRows.running),
-}
+export const listStatements: Readonly<Record<`${Exclude<JobState, 'dead'> | 'all'}Jobs`, string>> =
+  {
+    allJobs: listAmong(
+      `due WHERE died_ms IS NULL AND due_ms = ${claimed}`,
+      `turns WHERE ${ready}`,
+      `timed WHERE ${timed}`,
+    ),
+    waitingJobs: listAmong(
+      claimedRows,
+      lostRows,
+      `turns WHERE ${ready} AND route <> 'lost'`,
+      timedRows.waiting,
+    ),
+    delayedJobs: listAmong(claimedRows, timedRows.delayed),
+    retryingJobs: listAmong(claimedRows, timedRows.retrying),
+    runningJobs: listAmong(claimedRows, lostRows, timedRows.running),
+  }

@@ -130,10 +130,10 @@ export class SqliteQueues implements JobQueues {
     for await (const range of this.#ranges(page.after)) {
       const values = [nowMs, payloadBytesMax, ...range, ...wanted, page.limit - rows.length]
       if (rows.push(...(await this.#rows('listJobs', values))) === page.limit) break
-      if (hint || application === null || state === null || state === 'dead') continue
+      if (hint || application === null || state === 'dead') continue
       // Matches are rare here, so the indexes find the rest sooner than a scan.
       const given = [nowMs, application, state, range[1], page.limit - rows.length]
-      rows.push(...(await this.#rows(`${state}Jobs`, [...given, nowMs])))
+      rows.push(...(await this.#rows(`${state ?? 'all'}Jobs`, [...given, nowMs])))
       break
     }
     return rows.map(jobOf)
