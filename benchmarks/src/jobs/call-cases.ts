@@ -97,7 +97,13 @@ export const callGoals: readonly Goal[] = [
     })
     return [
       { ...goal('retry-all', ' ÷ baseline'), ...dead, atMost: 0.25 },
-      { ...goal('die', ' ÷ baseline'), ...dead, atMost: 0.5 },
+      // The floor measures the statements that deaths now share. On SQLite, the baseline already shares a
+      // transaction, and a job that only creates an error and succeeds costs 0.4 of its deaths.
+      {
+        ...goal('die', ' ÷ baseline'),
+        ...dead,
+        ...(store === 'postgres' ? { atMost: 0.5 } : { atMost: 1.15, aim: 0.5 }),
+      },
       ...(['retry-all', 'die', 'run-payload', 'run-result'] as const).map((call) => ({
         ...goal(call, ' ÷ BullMQ on Redis'),
         of: `${store}-calls-10000`,
