@@ -22,17 +22,21 @@ const departedMax = 1_024
 export class PeerLinks {
   readonly #environment: Environment
   readonly #sessions: Sessions
-  readonly #events: LinkEvents
   readonly #links = new Map<Session, PeerLink>()
   readonly #departed = new Set<PeerLink>()
   /** The number of calls that are waiting for a session, by peer. */
   readonly #opening = new Map<NodeId, number>()
+  #events: LinkEvents | null = null
   #closed: NodosumError | null = null
   #ownIds = 0
 
-  constructor(environment: Environment, sessions: Sessions, events: LinkEvents) {
+  constructor(environment: Environment, sessions: Sessions) {
     this.#environment = environment
     this.#sessions = sessions
+  }
+
+  /** Call this once the parts that receive from the links exist, and before the first session. */
+  connect(events: LinkEvents): void {
     this.#events = {
       ...events,
       closed: (link) => {
@@ -45,7 +49,7 @@ export class PeerLinks {
 
   /** Adopts a new session. Call this before any frame arrives on it. */
   attach(session: Session): void {
-    const link = new PeerLink(session, this.#environment, this.#events)
+    const link = new PeerLink(session, this.#environment, this.#events as LinkEvents)
     this.#links.set(session, link)
     link.agreement.tell()
   }
@@ -136,7 +140,7 @@ export class PeerLinks {
     id: string | null = null,
   ): void {
     const messageId = id ?? this.newMessageId()
-    this.#events.undelivered(
+    this.#events?.undelivered(
       { application, ...(method !== null && { method }), messageId, to, code },
       application,
     )

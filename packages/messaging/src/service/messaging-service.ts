@@ -132,37 +132,14 @@ export class MessagingService {
         outgoingMiddleware.length > 0 ? new OutgoingChain(outgoingMiddleware, outbox) : null,
     }
     this.#environment = createEnvironment({ ...context, ...parts }, sessions, isControl)
-    this.#links = new PeerLinks(this.#environment, options.sessions, {
-      handlersOf: (id) => this.#applications.handlersForPeer(id),
-      bridge: this.#jobs.receiver,
-      topicReceiver: (peer, lane) => this.topics.service?.receiver(peer, lane) ?? null,
-      undelivered: (message, lostBy) => {
-        const { application, method = null, code, to: peer } = message
-        if (lostBy !== null && !isControl(lostBy))
-          this.#environment.drops.report({ application: lostBy, method, code, peer })
-        if (application === jobsApplication) return
-        callListener(
-          () => this.onUndelivered?.(message),
-          (error) => {
-            const fields = { event: 'task.failed', task: 'undelivered', ...errorFields(error) }
-            logger.error(fields, 'a listener for undelivered messages failed')
-          },
-        )
-      },
-      peerDraining: (peer, isDraining) => {
-        if (this.#shutdown.isClosing) return
-        if (isDraining) this.memberDraining(peer)
-        else this.memberAppeared(peer)
-      },
-      unreachable: ({ session }) => this.#sessionLost(session.peer),
-      closed: ({ session }) => this.#sessionLost(session.peer),
-    })
+    this.#links = new PeerLinks(this.#environment, sessions)
     // Look up `application` on each call, because the test cluster replaces that method to record sends.
     const typed = contractCalls(this.#environment, (id) => this.application(id))
     this.calls = {
       ...(this.#environment.outgoing?.wrap(typed) ?? typed),
       enqueue: typed.enqueue,
       enqueueMany: typed.enqueueMany,
+      // Handlers publish, and topics deliver to handlers, so one of the two is looked up late.
       publish: (...args) => this.topics.publish(...args),
     }
     this.#applications = new ApplicationTable({
@@ -223,6 +200,37 @@ export class MessagingService {
         this.#jobs.port = port
       },
     }
+    this.#connectLinks()
+  }
+
+  #connectLinks(): void {
+    const { isControl } = this.jobsHost
+    const { logger } = this.#environment
+    this.#links.connect({
+      handlersOf: (id) => this.#applications.handlersForPeer(id),
+      bridge: this.#jobs.receiver,
+      topicReceiver: (peer, lane) => this.topics.service?.receiver(peer, lane) ?? null,
+      undelivered: (message, lostBy) => {
+        const { application, method = null, code, to: peer } = message
+        if (lostBy !== null && !isControl(lostBy))
+          this.#environment.drops.report({ application: lostBy, method, code, peer })
+        if (application === jobsApplication) return
+        callListener(
+          () => this.onUndelivered?.(message),
+          (error) => {
+            const fields = { event: 'task.failed', task: 'undelivered', ...errorFields(error) }
+            logger.error(fields, 'a listener for undelivered messages failed')
+          },
+        )
+      },
+      peerDraining: (peer, isDraining) => {
+        if (this.#shutdown.isClosing) return
+        if (isDraining) this.memberDraining(peer)
+        else this.memberAppeared(peer)
+      },
+      unreachable: ({ session }) => this.#sessionLost(session.peer),
+      closed: ({ session }) => this.#sessionLost(session.peer),
+    })
   }
 
   /** Loads the code that otherwise loads on first use, during which virtual time would advance. @internal */
