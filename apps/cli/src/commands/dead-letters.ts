@@ -280,13 +280,14 @@ async function exportAll(flags: FilterFlags & { readonly output?: string }): Pro
   let count = 0
   let skipped: Skipped = {}
   let isRestricted: true | undefined
+  const lineOf = async ({ messageId }: LetterPage['letters'][number]): Promise<string> => {
+    const one = `${path}/${encodeURIComponent(messageId)}/payload`
+    return `${toTerminal(JSON.stringify(await client.get<OpenedLetter>(one, { timeoutMs })))}\n`
+  }
   const lines = async function* (): AsyncGenerator<string> {
     for await (const page of pages(client, flags, Number.POSITIVE_INFINITY)) {
-      for (const { messageId } of page.letters) {
-        const one = `${path}/${encodeURIComponent(messageId)}/payload`
-        count += 1
-        yield `${toTerminal(JSON.stringify(await client.get<OpenedLetter>(one, { timeoutMs })))}\n`
-      }
+      yield* Readable.from(page.letters).map(lineOf, { concurrency: exportedAtOnce })
+      count += page.letters.length
       skipped = { ...skipped, ...page.silent }
       isRestricted ??= page.isRestricted
     }
@@ -303,6 +304,8 @@ async function exportAll(flags: FilterFlags & { readonly output?: string }): Pro
 }
 
 const pageMax = 100
+/** Each payload takes a request of its own. */
+const exportedAtOnce = 8
 
 async function* pages(
   client: AdminClient,
