@@ -29,6 +29,7 @@ import type { StoreQueries } from './store-queries.ts'
 
 const startCheckMs = 5
 
+/** From the coordinator: asks for a worker's use, voids its grants in flight, and deposes it as a coordinator. */
 type CensusRequest = { readonly kind: 'census'; readonly application: ApplicationId }
 
 type Request =
@@ -44,6 +45,10 @@ type Request =
   | RateLimitedRequest
   | CensusRequest
   | BorrowRequest
+  /**
+   * The job's postponement is stored, so the worker forgets that ending. The next run has the same attempt number,
+   * and `locate` would otherwise find the old one.
+   */
   | { readonly kind: 'settled'; readonly id: string }
 
 type Caller = AccessContext['caller']

@@ -7,7 +7,7 @@ import type { AwaitedJob } from './job-waiters.ts'
 const batchMax = 1_000
 const timeoutMs = 2_000
 
-/** Asks for the events of jobs. The reply lists those that have just ended. */
+/** Asks for the events of jobs for 5 s. The reply lists those that have just ended. */
 export interface WatchRequest {
   readonly kind: 'watch'
   readonly ids: readonly string[]

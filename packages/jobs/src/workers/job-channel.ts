@@ -21,6 +21,10 @@ export interface KeyRelease {
   readonly caller?: string
 }
 
+/**
+ * Starts or ends a sender's demand for an application's slots. If the worker's access rules reject it with
+ * `NO_HANDLER`, the sender pushes jobs without slots.
+ */
 export interface Want {
   readonly kind: 'want'
   readonly application: ApplicationId
@@ -45,7 +49,10 @@ export interface Wake {
 
 export type JobMessage =
   | Want
-  /** Reserves slots for the receiver. A count of 0 means that the worker is busy. */
+  /**
+   * Reserves slots for the receiver. A count of 0 means that the worker is busy. A reservation ends with the
+   * session, after 3 s without a `want`, or after 30 s without a job.
+   */
   | {
       readonly kind: 'grant'
       readonly application: ApplicationId
@@ -58,18 +65,30 @@ export type JobMessage =
       /** The worker is shutting down, so the slots are only for jobs that no other worker can run. */
       readonly isLeaving?: true
     }
-  /** From a worker to the node that has claimed the job. The values come from `encodeValue`. */
+  /**
+   * From a worker to the node that has claimed the job. The values come from `encodeValue`. The worker waits for the
+   * receipt of the last report before it sends HANDLED. If the holder's limit is too low for the result, the worker
+   * sends the cause in its place.
+   */
   | {
       readonly kind: 'report'
       readonly id: string
       readonly progress?: string | undefined
       readonly result?: string | undefined
     }
+  /**
+   * From the holder to a waiter, which looks the job up if it gets no progress or outcome. An outcome whose result
+   * exceeds 128 KiB is left out.
+   */
   | ({ readonly kind: 'event' } & JobEvent)
   | Wake
   | KeyRelease
   /** Permits of a cluster-wide limit are available. */
   | { readonly kind: 'permits'; readonly application: ApplicationId }
+  /**
+   * From the holder. `attach` is confirmed with the job's outcome. `abort` aborts its `signal`, and frees its slot
+   * after 10 s, or at once with `isStopped`.
+   */
   | {
       readonly kind: 'attach' | 'abort'
       readonly application: ApplicationId

@@ -19,9 +19,10 @@ const silenceMaxMs = 60_000
 const silentNodesMax = 1_024
 const givenUpMax = 1_024
 
+/** From the holder of a lapsed claim: asks which of these attempts a node runs, has finished or holds. */
 export interface LocateRequest {
   readonly kind: 'locate'
-  /** `hasCrashed`: an earlier attempt was given up, and may still be running. */
+  /** `hasCrashed`: an earlier attempt was given up, and may still be running. It ends if the sender was its holder. */
   readonly jobs: readonly (readonly [id: string, attempt: number, hasCrashed?: boolean])[]
 }
 

@@ -16,6 +16,7 @@ export interface Usage {
   readonly starts?: Starts
 }
 
+/** Reports a worker's use of the cluster-wide limits to the coordinator, and asks for more. */
 export interface PermitRequest {
   readonly kind: 'permits'
   readonly application: ApplicationId

@@ -1,3 +1,27 @@
+/**
+ * The layout of a gossip packet:
+ *
+ *     header     u8 version, u8 kind (0x80: the sender belongs to a cluster), u64 hash of the cluster's
+ *                name, text nodeId, u32 start of the boot id
+ *     body       by kind; then updates to the end
+ *
+ *      0 ping         varint probe, text target, u32 root       root: hash of the sender's whole view
+ *      1 ack          varint probe, u32 root, coordinate        u8 0, or u8 8, 8 zigzag, height, error
+ *      2 nack         varint probe
+ *      3 pingRequest  varint probe, text target, text host, u16 port
+ *      4 indirectAck  varint probe, text target, u32 boot     boot 0: its host refuses connections
+ *                                                               probe 0: unrequested, the target is sending
+ *      5 gossip
+ *      6 join         u8 min, u8 max                            6 to 8 have this form in every version
+ *      7 welcome      u8 min, u8 max, u32 root
+ *      8 refusal      u8 code, u8 min, u8 max, text reason      version, admission, full
+ *      9 digest       u32 root, u8 log2 of buckets, u32 each
+ *     10 summary      u8 log2 of buckets, u8 count - 1, u8 each rising; a state for each member in them
+ *     11 repair
+ *     12 heldBack     varint ms left, text reason
+ *
+ * No probe has the number 0, so a node that does not know its meaning ignores an `indirectAck` with it.
+ */
 import { ByteWriter } from '@nodosum/kernel'
 import { ByteReader, isNodeId, unreachable } from '@nodosum/kernel/internal'
 import { readCoordinate, writeCoordinate } from './coordinate-codec.ts'

@@ -1,3 +1,20 @@
+/**
+ * The layout of the updates that follow the body of a gossip packet:
+ *
+ *     update     u8 kind | state << 3, text nodeId, then      states: alive suspect failed left draining
+ *                                                             0x40, failed only: it receives no packets
+ *      0 record       16 boot id, varint epoch, varint counter, u8 min, u8 max,
+ *                     u8 addresses (text host, u16 udp, u16 tcp), varint metadata version,
+ *                     varint to, entries, varint length, extension (passed on unchanged)
+ *      1 state        u32 boot, varint epoch, varint counter, varint metadata version;
+ *                     of a suspect u8 accusers, u32 hash of the id each
+ *      2 metadata     u32 boot, varint from, varint to, entries
+ *      3 event        u32 boot, varint sequence, text name, varint length, payload
+ *      4 need         varint: 0 the record, else 1 + the metadata version that is known
+ *     extension  u8 (1: always set, 2: has no disk, 4: has a disk), optionally varint pid, text host
+ *     entries    varint count, each u8 (1: application, 0x80: removed), varint version after the one
+ *                before, text key, text value of a tag
+ */
 import { ByteWriter, type NodeId } from '@nodosum/kernel'
 import { type ByteReader, bootIdToBytes, isNodeId, unreachable } from '@nodosum/kernel/internal'
 import type { MemberAddress, MemberState } from '../core/member.ts'

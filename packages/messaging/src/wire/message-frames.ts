@@ -11,7 +11,7 @@ export const messageFrame = {
   message: 0x90,
   /** On a lane of kind `requests`; body: varint milliseconds left, envelope. */
   request: 0x91,
-  /** Control frame; body: `Subject`, u8 encoding, payload. The reply to a request. */
+  /** Control frame; body: `Subject`, u8 encoding (0 bytes, 1 CBOR), payload. The reply to a request. */
   reply: 0x92,
   /** Control frame; body: `Subject`, failure. A request failed or was rejected. */
   failure: 0x93,
@@ -21,9 +21,12 @@ export const messageFrame = {
   handled: 0x95,
   /** Control frame; body: `Subject`, failure. One message was rejected before its handler started. */
   refused: 0x96,
-  /** Control frame; body: `Subject`, optional u8 1 if the reply is no longer wanted. The caller gave up on a request. */
+  /**
+   * Control frame; body: `Subject`, optional u8. The caller gave up on a request. 1 means that it cancelled, or that
+   * another attempt won. A timeout sends no byte, also if it came as a signal.
+   */
   cancel: 0x17,
-  /** On a lane of kind `streams`; body: varint milliseconds left, two varint windows, envelope. */
+  /** On a lane of kind `streams`; body: varint milliseconds left (0: no limit), varint items, varint bytes, envelope. */
   stream: 0x98,
   /** A stream item, on a lane of kind `streams`; body: varint call id, u8 encoding, payload. */
   item: 0x99,
@@ -53,7 +56,7 @@ export interface Failure {
   readonly retryable: boolean
   /** Milliseconds until the request may be retried; 0 if unknown. */
   readonly retryAfterMs: number
-  /** The data of a declared error, or the validation issues of a rejected payload. */
+  /** The data of a declared error, the issues of a rejected payload, or the option that was the limit and its value. */
   readonly data?: { readonly bytes: Uint8Array; readonly cbor: boolean } | undefined
   /** The parts of `message` that logs hide. If absent, logs hide the keys in known wordings. */
   readonly privateRanges?: TextRanges
@@ -83,7 +86,10 @@ export function shortFailure(failure: Failure): Failure {
   }
 }
 
-/** The flags that follow a failure's strings. */
+/**
+ * The flags that follow a failure's strings. `marked` says that the message has no private parts but those listed,
+ * and `ranges` that their list follows: a line such as `private 4-9 20-31`, with UTF-16 offsets.
+ */
 const failureBit = { retryable: 0x01, data: 0x02, cbor: 0x04, marked: 0x08, ranges: 0x10 } as const
 
 /** An overloaded node sends the same rejection many times, and encoding it costs more than a request. */

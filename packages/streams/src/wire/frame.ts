@@ -42,10 +42,11 @@ export const frameType = {
   answer: 0x8c,
   tunnel: 0x8d,
   goodbye: 0x07,
+  /** Asks the dialer for another connection. */
   renew: 0x08,
   /** How long the ACK that follows was held back for a response. */
   held: 0x0d,
-  /** A lane message that its sender has withdrawn. The receiver skips it. */
+  /** A lane message that its sender has withdrawn before sending it. The receiver skips it. */
   withdrawn: 0x0e,
   /** Measurements of the connection, for choosing its transport. */
   path: 0x0f,

@@ -20,9 +20,9 @@ export const requiredFeatures = 0b111
 
 /** The largest message that a node accepts. */
 export interface MessageLimit {
-  /** The node's `messageBytesMax`. */
+  /** The node's `messageBytesMax`. A sender applies the lower of this and its own. */
   readonly bytesMax: number
-  /** Extra bytes that the node accepts for messages that wrap another message. */
+  /** Extra bytes that the node accepts for messages that wrap another message. Only internal applications use them. */
   readonly reserveBytes: number
 }
 
@@ -37,7 +37,7 @@ export interface Hello {
   readonly bootId: BootId
   /** The node id that the dialer expects; empty if it only knows an address. */
   readonly expected: string
-  /** Increases with each connection between the same two processes; see `Attachment`. */
+  /** Increases with each connection between the same two processes, and the acceptor repeats it; see `Attachment`. */
   readonly attachment: number
   /** Id of the session to resume or start, as 16 hexadecimal characters. */
   readonly session: string
@@ -47,7 +47,10 @@ export interface Hello {
   readonly windowBytes: number
   /** A HELLO without it decodes, so that the handshake can refuse it as incompatible. */
   readonly messageLimit?: MessageLimit | undefined
-  /** The 16-byte digest of the acceptor's gossip keys, which saves the dialer a request to compare them. */
+  /**
+   * The 16-byte digest of the acceptor's gossip keys. The dialer compares keys by request only with its first peer,
+   * and with those whose digest differs. A node that uses `secret`, or may not change keys, has none.
+   */
   readonly keysDigest?: Uint8Array | undefined
 }
 
