@@ -94,6 +94,7 @@ export {
   isNodeId,
   newNodeIdRule,
   parseApplicationId,
+  parseEventName,
   parseStreamName,
 } from './core/names.ts'
 export { ownValue } from './core/own-value.ts'

@@ -9,6 +9,7 @@ export type { SendOptions } from './base/call-options.ts'
 export { copiedTarget, copyOf } from './base/copied-options.ts'
 export { declaredPaths } from './base/declared-path.ts'
 export { stackLengthMax } from './base/error-stack.ts'
+export type { EventBatch } from './base/event-batch.ts'
 export {
   errorOf,
   invalid,
@@ -61,6 +62,7 @@ export {
 export type { GivenKey, JobKey, KeyedWork, OnMocked, ScopedKey } from './base/stored-keys.ts'
 export { groupOf, isRule, keyOf, otherGroup, type Target, targetWithKey } from './base/target.ts'
 export { ownOptionsOf, withGuarantee } from './contracts/declared-guarantee.ts'
+export { type Emitted, emitCall, emitter } from './contracts/emit.ts'
 export {
   type EnqueueCalls,
   type Enqueued,
@@ -85,6 +87,7 @@ export {
 } from './contracts/implement.ts'
 export type { JobAttempt, JobContext } from './contracts/job-context.ts'
 export type { JobMethod, MessageMethod } from './contracts/method.ts'
+export { isContract, Subscribers } from './contracts/subscribers.ts'
 export type { Environment } from './environment/environment.ts'
 export type { LocalLane } from './links/local-lane.ts'
 export { PeerLinks } from './links/peer-links.ts'

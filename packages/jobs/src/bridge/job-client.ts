@@ -1,13 +1,17 @@
 /** Enqueues and looks up the jobs of contracts through the database alone. */
 
 import type { DatabaseClient, Logger, MessageStore, NodeId } from '@nodosum/kernel'
-import { PayloadCodec } from '@nodosum/kernel/codec'
+import { type EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
 import { neverExpiresInMs } from '@nodosum/kernel/internal'
 import { systemRandom, systemScheduler } from '@nodosum/kernel/node'
+import type { SubscribingContract } from '@nodosum/messaging'
 import {
+  type Emitted,
   type EnqueueCalls,
   type Enqueued,
   type EnqueueOptions,
+  emitCall,
+  emitter,
   enqueuedOf,
   enqueueMany,
   enqueueManyCall,
@@ -16,8 +20,10 @@ import {
   type MessageMethod,
   messagingOptions,
   type PreparedJob,
+  Subscribers,
   type TransactionBinder,
   tooLarge,
+  validateOutput,
   withBoundTransaction,
 } from '@nodosum/messaging/internal'
 import { clientJobs } from '../node/job-client.ts'
@@ -42,6 +48,7 @@ export function jobClient(
   openStore: (name: string, transaction?: DatabaseClient) => Promise<MessageStore>,
   logger: Logger,
   binder: TransactionBinder | null = null,
+  contracts?: readonly SubscribingContract[],
 ): JobClient {
   const scheduler = systemScheduler()
   const random = systemRandom()
@@ -73,6 +80,7 @@ export function jobClient(
     value: unknown,
     given: EnqueueOptions | undefined,
     name = enqueueManyCall,
+    emitted?: Emitted,
   ): PreparedJob | Promise<PreparedJob> {
     if (given?.idempotencyKey !== undefined)
       throw invalid(`${name} does not take idempotencyKey; use id`)
@@ -87,7 +95,7 @@ export function jobClient(
       }
       return { bytes, store }
     }
-    const built = buildJob(parts, name, method, value, given)
+    const built = buildJob(parts, name, method, value, given, emitted)
     return built instanceof Promise ? built.then(checked) : checked(built)
   }
 
@@ -98,6 +106,18 @@ export function jobClient(
         return await (job instanceof Promise ? await job : job).store()
       }),
     enqueueMany: (...call) => enqueueMany({ scheduler, binder, prepare }, ...call),
+    emit: emitter({
+      subscribers: new Subscribers(contracts),
+      outgoing: null,
+      binder: () => binder,
+      encode: (event, payload) => {
+        const declared = validateOutput(event.payload, payload, 'payload', event, codec)
+        if (declared instanceof Promise) return declared as Promise<EncodedPayload>
+        return codec.take(declared, 'payload')
+      },
+      store: async (job, given, emitted) =>
+        await (prepare(job, null, given, emitCall, emitted) as PreparedJob).store(),
+    }),
     jobs,
   }
 }

@@ -112,6 +112,7 @@ export function durableMessage(
     transaction: options.transaction,
     isAwaited: (options.confirm ?? 'accepted') !== 'accepted',
     ownId: options.ticket?.ownId,
+    batch: options.ticket?.batch,
   }
 }
 

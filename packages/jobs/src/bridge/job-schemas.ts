@@ -3,6 +3,7 @@
 import type { EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
 import { neverExpiresInMs } from '@nodosum/kernel/internal'
 import {
+  type Emitted,
   type EnqueueOptions,
   type Environment,
   type JobMethod,
@@ -31,18 +32,23 @@ interface JobSchemasDependencies extends Pick<Environment, 'options' | 'schedule
 
 export type BuiltJob = DurableMessage & { readonly expiresInMs: number }
 
-/** Builds a job that does not pass through a lane before it is stored. Returns a promise only if the schema does. */
+/**
+ * Builds a job that does not pass through a lane before it is stored. Returns a promise only if the schema does.
+ *
+ * @param emitted for the job of an event, whose payload has been validated
+ */
 export function buildJob(
   { codec, options: defaults, scheduler, sender }: JobSchemasDependencies,
   call: string,
   method: MessageMethod,
   payload: unknown,
   given: EnqueueOptions | undefined,
+  emitted?: Emitted,
 ): BuiltJob | Promise<BuiltJob> {
   const parsed = parseEnqueue(method, given, scheduler.wallMs(), call)
   const options = {
     ...withGuarantee(method, parsed.options),
-    ticket: parsed.ticket,
+    ticket: emitted ? { ...parsed.ticket, ...emitted.ticket } : parsed.ticket,
     ownOptions: ownOptionsOf(parsed.options),
   }
   const lane = {
@@ -55,6 +61,7 @@ export function buildJob(
     const job = durableMessage(lane, defaults, encoded, options, method.name, to)
     return { ...job, call: { ...job.call, sender: sender() } }
   }
+  if (emitted !== undefined) return build(emitted.payload)
   const declared = validateOutput(method.payload, payload, 'payload', method, codec)
   return declared instanceof Promise ? declared.then(build) : build(codec.take(declared, 'payload'))
 }

@@ -4,6 +4,7 @@ import {
   type HealthProblem,
   type JobReport,
   type MessageStore,
+  type MessageToStore,
   newBootId,
   type QueueName,
   type SqlClient,
@@ -12,6 +13,7 @@ import {
 } from '@nodosum/kernel'
 import { hashText, neverExpiresInMs, type TableSizes, within } from '@nodosum/kernel/internal'
 import {
+  type EventBatch,
   type GivenKey,
   type OnMocked,
   type OwnIdTerms,
@@ -26,6 +28,7 @@ import {
   checkPlacement,
   checkTransaction,
   noTransactionsError,
+  requireEvents,
   requireGroupLimits,
 } from '../store/features.ts'
 import type { JobStore } from '../store/job-store.ts'
@@ -82,6 +85,8 @@ export interface NewMessage<Call> {
   readonly isAwaited?: boolean | undefined
   /** Required if the envelope has the caller's own id. @internal */
   readonly ownId?: OwnIdTerms | undefined
+  /** Set on the jobs of an event, which are stored all or none. @internal */
+  readonly batch?: EventBatch | undefined
 }
 
 type OutboxParts<Call, Letter extends DeadLetterSummary> = Omit<
@@ -194,7 +199,7 @@ export class Outbox<
 
   async #enqueue(message: NewMessage<Call>): Promise<string> {
     const { store, options, formatEnvelope = JSON.stringify } = this.#dependencies
-    const { application, payload, ownId, transaction } = message
+    const { application, payload, ownId, transaction, batch } = message
     const expiresInMs = message.expiresInMs ?? options.expiresInMs ?? neverExpiresInMs
     checkTransaction(store, transaction, 'send(…, { transaction })')
     const given =
@@ -204,6 +209,7 @@ export class Outbox<
     checkPlacement(store, given.priority ?? 0, given.orderingKey)
     const groupLimit = groupLimitOf(given)
     if (groupLimit) requireGroupLimits(store)
+    if (batch) requireEvents(store)
     const { isShared } = this.#lease
     const pin = message.isPinned === true && isShared ? this.#pinnedPrefix : ''
     const named = { id: message.id ?? pin + this.#newId(), call: given }
@@ -222,7 +228,7 @@ export class Outbox<
     const claim = mayStart ? claimer.tryClaimNew(route, payload.length, isUrgent) : null
     // A sender that exits right after the call must not cost a job its only attempt.
     const mayOffer = mayStart && claim === null && !isFragile && store.queues.takesClaimOffers
-    const offer = mayOffer ? claimer.offerClaim(route, payload) : undefined
+    const offer = mayOffer && !batch ? claimer.offerClaim(route, payload) : undefined
     const dueMs = fromMs === nowMs ? 0 : fromMs
     const stored = {
       id,
@@ -247,6 +253,7 @@ export class Outbox<
     const { shortClaims } = claimer
     try {
       if (ownId !== undefined) id = await appendWithOwnId(store, stored, ownId, transaction)
+      else if (batch) stored.position = await this.#appendInBatch(batch, stored, transaction)
       else {
         const offered = offer ? { ...stored, claimOffer: offer } : stored
         stored.position = await this.#rows.append(offered, transaction as SqlClient | undefined)
@@ -268,6 +275,11 @@ export class Outbox<
     }
     this.#poller.pollWithin()
     return id
+  }
+
+  #appendInBatch(batch: EventBatch, job: MessageToStore, transaction: unknown): Promise<number> {
+    const { store } = this.#dependencies
+    return batch.add(job, (all) => store.appendAll(all, transaction as SqlClient | undefined))
   }
 
   #newId(): string {

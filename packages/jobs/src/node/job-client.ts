@@ -19,7 +19,7 @@ import { answerQuery } from '../queries/query-table.ts'
 import type { FoundStore } from '../queries/store-finder.ts'
 import { groupLimitOf } from '../records/group-limit.ts'
 import { resultBytesMaxOf } from '../records/job-results.ts'
-import { checkTransaction, requireGroupLimits } from '../store/features.ts'
+import { checkTransaction, requireEvents, requireGroupLimits } from '../store/features.ts'
 import { JobWaiters } from '../waiters/job-waiters.ts'
 import { formatRoute } from '../workers/worker-route.ts'
 import { clientStore } from './client-store.ts'
@@ -73,7 +73,7 @@ export function clientJobs(dependencies: ClientJobsDependencies): ClientJobs {
   }
 
   const append: ClientJobs['append'] = async (name, given, hasTarget) => {
-    const { application, payload, ownId, transaction } = given
+    const { application, payload, ownId, transaction, batch } = given
     const opening = open(transaction)
     const [store, nowMs] = [opening instanceof Promise ? await opening : opening, Date.now()]
     checkTransaction(store, transaction, `${name} with a transaction`)
@@ -83,6 +83,7 @@ export function clientJobs(dependencies: ClientJobsDependencies): ClientJobs {
     const route = hasTarget ? 'unrouted' : formatRoute(features ? { upgraded: true } : {})
     const groupLimit = groupLimitOf(call)
     if (groupLimit) requireGroupLimits(store)
+    if (batch) requireEvents(store)
     const job = {
       id,
       application,
@@ -95,7 +96,8 @@ export function clientJobs(dependencies: ClientJobsDependencies): ClientJobs {
       placement: { route, priority, orderingKey, groupLimit, isRunning: false },
     }
     if (ownId !== undefined) return await appendWithOwnId(store, job, ownId, transaction)
-    await store.append(job, transaction as SqlClient | undefined)
+    const client = transaction as SqlClient | undefined
+    await (batch?.add(job, (all) => store.appendAll(all, client)) ?? store.append(job, client))
     return id
   }
 

@@ -97,11 +97,11 @@ export class NodeStore<Call extends JobCall, Letter extends DeadLetterSummary> {
 
   /**
    * A denied job could hold up its ordering key until a worker dead-letters it. Without `servedBy`, programs rely
-   * on that dead letter.
+   * on that dead letter. The job of an event always gets one, so that a subscriber's rules cannot fail the emitter.
    */
-  #denialOf({ application, call }: NewJob<Call>): NodosumError | null {
+  #denialOf({ application, call, batch }: NewJob<Call>): NodosumError | null {
     const { self: from, directory, access } = this.#dependencies
-    if (!directory.servers?.restricts(application)) return null
+    if (batch || !directory.servers?.restricts(application)) return null
     const verb = call.isBroadcast ? 'broadcast' : 'send'
     const decision = access()?.judge({
       application,

@@ -9,7 +9,12 @@ import {
   readSingly,
   trimByListing,
 } from './fallbacks.ts'
-import { noQueuesError, noSharedStoreError, noTransactionsError } from './features.ts'
+import {
+  noEventsError,
+  noQueuesError,
+  noSharedStoreError,
+  noTransactionsError,
+} from './features.ts'
 import type { CompleteSharedJobs, JobStore } from './job-store.ts'
 
 const nothing = (): undefined => undefined
@@ -48,6 +53,7 @@ export function completeStore(given: MessageStore | JobStore): JobStore {
       records: records !== undefined,
       sharedJobs: shared !== undefined,
       transactions: given.firstTime !== undefined,
+      events: queues !== undefined && given.appendAll !== undefined,
       undo: given.undoMockedRecord !== undefined,
       bulkRenewal: queues?.renew !== undefined,
       keyWakeUps: queues?.watchKeys !== undefined,
@@ -68,6 +74,7 @@ export function completeStore(given: MessageStore | JobStore): JobStore {
     ...methodsOf<JobStore, MessageStore>(given)({
       countTables: nothing,
       maintain: nothing,
+      appendAll: () => Promise.reject(noEventsError()),
       jobs: none,
       tallyGroup: async () => null,
       bindTransaction: (client, call) => call(client),

@@ -69,3 +69,14 @@ export function noTransactionsError(call: string): Error {
     `${call} requires a store in your database: createNode({ store: postgresStore(pool) })`,
   )
 }
+
+export function requireEvents(store: JobStore): void {
+  if (!store.has.queues) throw noQueuesError('emit')
+  if (!store.has.events) throw noEventsError()
+}
+
+export function noEventsError(): Error {
+  return invalid(
+    'emit stores all jobs of an event or none, which this custom store cannot do: implement appendAll',
+  )
+}

@@ -14,6 +14,8 @@ export interface StoreFeatures {
   readonly sharedJobs: boolean
   /** The store lives in the caller's database. */
   readonly transactions: boolean
+  /** `appendAll` works. */
+  readonly events: boolean
   /** `undoMockedRecord` deletes something. */
   readonly undo: boolean
   /** `queues.renew` works. Otherwise each lease is renewed by a settlement. */

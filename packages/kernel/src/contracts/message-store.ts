@@ -218,6 +218,14 @@ export interface MessageStore {
    */
   append(message: MessageToStore, transaction?: SqlClient): Promise<number>
   /**
+   * Like `append`, but inserts all messages or none, and resolves with their positions. Each has a `placement`.
+   * `emit` requires it, and `queues`.
+   */
+  appendAll?(
+    messages: readonly MessageToStore[],
+    transaction?: SqlClient,
+  ): Promise<readonly number[]>
+  /**
    * Runs `call` synchronously, with a client to pass to the other methods in place of the caller's. They refuse it once
    * the transaction that is open now has ended. A client that is already bound stays as it is.
    * `call` returns a promise. For a pool or a client outside a transaction, the result rejects with `CONFIG_INVALID`.

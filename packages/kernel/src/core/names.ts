@@ -70,6 +70,11 @@ export function parseStreamName(value: unknown, where?: string): StreamName {
   return parseName(value, 'lane name', where) as StreamName
 }
 
+/** Validates the name of an event. @throws `ERR_NODOSUM_CONFIG_INVALID` like {@link parseNodeId} */
+export function parseEventName(value: unknown, where: string): string {
+  return parseName(value, 'event name', where)
+}
+
 function isName(value: unknown): value is string {
   // Names are used as path segments, so '.' and '..' would allow traversal. SPIFFE forbids them too.
   return typeof value === 'string' && namePattern.test(value) && value !== '.' && value !== '..'

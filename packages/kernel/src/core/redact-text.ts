@@ -71,7 +71,7 @@ const possibleCredentials: readonly Rule[] = [
 const libraryQuotations: readonly Rule[] = [
   // A schema's issues. Each starts with the name of the validated value.
   [
-    /(\b(\w{1,64}) does not fit [\w.-]+\.[\w$-]+): (?:\S{1,64} )?\2[.:[].*/s,
+    /(\b(\w{1,64}) does not fit (?:the event [\w.-]+|[\w.-]+\.[\w$-]+)): (?:\S{1,64} )?\2[.:[].*/s,
     '$1',
     ' does not fit ',
   ],

@@ -11,6 +11,7 @@ import type { Target } from '../base/target.ts'
 import { ContractError, withDeclaration } from '../contracts/contract-error.ts'
 import { ownOptionsOf, withGuarantee } from '../contracts/declared-guarantee.ts'
 import type { ErrorSchemas } from '../contracts/definitions.ts'
+import { emitCall, emitter } from '../contracts/emit.ts'
 import {
   type EnqueueCalls,
   type Enqueued,
@@ -20,7 +21,7 @@ import {
   ticketOf,
 } from '../contracts/enqueue-call.ts'
 import { enqueueMany, enqueueManyCall, type PreparedJob } from '../contracts/enqueue-many.ts'
-import { payloadInvalid, unwrap } from '../contracts/implement.ts'
+import { payloadInvalid, type Subject, unwrap } from '../contracts/implement.ts'
 import { isJob } from '../contracts/job-definition.ts'
 import type {
   MessageMethod,
@@ -28,6 +29,7 @@ import type {
   RequestMethod,
   StreamingMethod,
 } from '../contracts/method.ts'
+import type { Subscribers } from '../contracts/subscribers.ts'
 import type {
   TypedCalls,
   TypedRequestOptions,
@@ -50,8 +52,12 @@ const anyTarget: Target = { kind: 'any', key: null }
  * method returns, so calls keep their order.
  */
 export function contractCalls(
-  environment: Pick<Environment, 'codec' | 'outbox' | 'scheduler' | 'waits' | 'outgoing'>,
+  environment: Pick<
+    Environment,
+    'codec' | 'outbox' | 'scheduler' | 'waits' | 'outgoing' | 'options'
+  >,
   application: (id: string) => Application,
+  subscribers: Subscribers,
 ): TypedCalls & EnqueueCalls {
   const { codec, outbox, scheduler, waits, outgoing } = environment
   const contracts = new WeakMap<RequestMethod, RequestContract>()
@@ -83,7 +89,7 @@ export function contractCalls(
   }
 
   async function awaitValidation(
-    method: MethodName,
+    method: Subject,
     root: string,
     validation: Promise<ValidationResult>,
     { leftMs, signal }: Waiting,
@@ -238,6 +244,25 @@ export function contractCalls(
     )
   }
 
+  const emit = emitter({
+    subscribers,
+    outgoing,
+    binder: () => outbox.store,
+    encode: (event, payload) => {
+      const validation = validateOutgoing(codec, event.payload, payload, 'payload')
+      if (!(validation instanceof Promise))
+        return codec.take(unwrap(event, 'payload', validation), 'payload')
+      const waiting = { leftMs: environment.options.sendTimeoutMs, signal: undefined }
+      return awaitValidation(event, 'payload', validation, waiting) as Promise<EncodedPayload>
+    },
+    store: async (job, given, emitted) => {
+      const parsed = parseEnqueue(job, given, scheduler.wallMs(), emitCall)
+      const ticket = { ...parsed.ticket, ...emitted.ticket }
+      const messageId = await send(job, null, parsed.options, ticket, emitted.payload)
+      return enqueuedOf(messageId as string, ticket)
+    },
+  })
+
   function stream(
     method: StreamingMethod,
     input: unknown,
@@ -274,6 +299,7 @@ export function contractCalls(
       send(method, payload, options),
     enqueue,
     enqueueMany: (...call) => enqueueMany({ scheduler, binder: outbox.store, prepare }, ...call),
+    emit,
     broadcast: sender('broadcast', (lane, payload, options, method) =>
       lane.broadcast(payload, options, method),
     ),

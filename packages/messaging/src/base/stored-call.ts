@@ -1,4 +1,5 @@
 import type { LaneClass } from '../ports.ts'
+import type { EventBatch } from './event-batch.ts'
 import type { JobOptions } from './job-options.ts'
 import type { Target } from './target.ts'
 
@@ -39,6 +40,8 @@ export interface JobTicket {
   readonly features?: JobFeatures | undefined
   readonly group?: string | undefined
   readonly ownId?: OwnIdTerms | undefined
+  /** Set on the jobs of an event. */
+  readonly batch?: EventBatch | undefined
 }
 
 /** The part of an envelope that marks a job of `job()`, or one with the caller's own id. */

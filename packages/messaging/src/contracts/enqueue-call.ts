@@ -7,6 +7,7 @@ import { ownIdOption } from '../base/job-options.ts'
 import type { InputOf, Schema } from '../base/standard-schema.ts'
 import type { JobTicket } from '../base/stored-call.ts'
 import type { TargetRule } from '../base/target.ts'
+import type { EventDefinition } from './event.ts'
 import { attemptsOption, isJob, withAttempts } from './job-definition.ts'
 import type { MessageMethod } from './method.ts'
 import type { TypedSendOptions } from './typed-calls.ts'
@@ -37,6 +38,12 @@ export interface EnqueueManyOptions<Payload = unknown>
     | ((payload: Payload, index: number) => Omit<EnqueueOptions, 'transaction'>)
     | undefined
 }
+
+/** Options of `node.emit`. They apply to the job of every subscriber. */
+export type EmitOptions = Pick<
+  EnqueueOptions,
+  'transaction' | 'orderingKey' | 'group' | 'headers' | 'correlationId'
+>
 
 /** The result of `node.enqueue`. */
 export interface Enqueued {
@@ -75,11 +82,22 @@ export interface EnqueueCalls extends EnqueueCall {
     payloads: readonly InputOf<Payload>[],
     options?: EnqueueManyOptions<InputOf<Payload>>,
   ): Promise<Enqueued[]>
+  /**
+   * Stores one job for each subscriber of the event, all or none. Resolves with them, in the order of the option
+   * `subscribers`, when they are on disk or written in your transaction.
+   *
+   * @throws the errors of `enqueue`; `CONFIG_INVALID` if this process lacks the option `subscribers`
+   */
+  emit<Payload extends Schema>(
+    event: EventDefinition<Payload>,
+    payload: InputOf<Payload>,
+    options?: EmitOptions,
+  ): Promise<Enqueued[]>
 }
 
 const delayMsMax = 3_153_600_000_000
 
-const enqueueOptions: CallOptions = new Map([
+export const enqueueOptions: CallOptions = new Map([
   ['id', ownIdOption],
   ['group', ownIdOption],
   ['replace', callFlag],

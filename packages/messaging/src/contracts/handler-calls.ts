@@ -33,6 +33,10 @@ export class HandlerCalls implements TypedCalls, PublishCall, EnqueueCalls {
       this.#calls.enqueueMany(method, payloads, this.#with(options))
   }
 
+  get emit(): EnqueueCalls['emit'] {
+    return (event, payload, options) => this.#calls.emit(event, payload, this.#with(options))
+  }
+
   get broadcast(): TypedCalls['broadcast'] {
     return (method, payload, options) => this.#calls.broadcast(method, payload, this.#with(options))
   }

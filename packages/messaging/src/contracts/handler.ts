@@ -29,6 +29,8 @@ export type MethodHandler =
       readonly payload?: Schema
       readonly expectedDurationMs?: number | undefined
       readonly isJob?: true
+      /** The name of the event to which the job subscribes. */
+      readonly on?: string | undefined
       /** Whether a `message()` declares a `guarantee`. */
       readonly hasGuarantee?: boolean
       readonly keepMs?: number

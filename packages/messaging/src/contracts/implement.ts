@@ -21,12 +21,14 @@ import type {
   RequestDefinition,
   StreamingDefinition,
 } from './definitions.ts'
+import type { EventDefinition } from './event.ts'
 import type { MethodHandler, RequestHandler } from './handler.ts'
 import { callHandler, HandlerContext, type MessageContext } from './handler-context.ts'
 import type { JobAttempt, JobContext } from './job-context.ts'
 import { isJob, type JobDefinition } from './job-definition.ts'
 import { KeyedQueue } from './keyed-queue.ts'
 import type { Definitions, MethodName, MethodOf, TopicMethod } from './method.ts'
+import type { Subscribers } from './subscribers.ts'
 
 const implementOptions: CallOptions = new Map([
   ...workerOptions,
@@ -78,6 +80,9 @@ export interface Implementation {
 export function isImplementation(value: unknown): value is Implementation {
   return typeof value === 'object' && value !== null && brand in value
 }
+
+/** What a value was validated for, as errors name it. */
+export type Subject = MethodName | EventDefinition
 
 type AnyMethod = MethodOf<Definition>
 
@@ -147,6 +152,7 @@ function wrapHandler(method: AnyMethod, handler: RequestHandler): MethodHandler 
       expectedDurationMs: method.expectedDurationMs,
       isJob: true,
       keepMs: method.keepMs,
+      on: method.on?.name,
     }
   }
   if (method.kind === 'message')
@@ -247,7 +253,7 @@ export function validateOutput(
   schema: Schema,
   value: unknown,
   root: string,
-  method: MethodName,
+  method: Subject,
   codec: PayloadCodec,
 ): unknown {
   const validation = validateOutgoing(codec, schema, value, root)
@@ -258,13 +264,13 @@ export function validateOutput(
 }
 
 /** Returns the value of a validation. @throws `PAYLOAD_INVALID` */
-export function unwrap(method: MethodName, root: string, validation: ValidationResult): unknown {
+export function unwrap(method: Subject, root: string, validation: ValidationResult): unknown {
   if (validation.issues === null) return validation.value
   throw payloadInvalid(method, root, validation.issues)
 }
 
 export function payloadInvalid(
-  method: MethodName,
+  method: Subject,
   root: string,
   issues: readonly string[],
 ): NodosumError {
@@ -273,8 +279,10 @@ export function payloadInvalid(
 }
 
 /** Do not reword: `errorFields` matches "does not fit" to redact the issues from logs. */
-function formatIssues(method: MethodName, root: string, issues: readonly string[]): string {
-  return `${root} does not fit ${method.application}.${method.name}: ${issues.join('; ')}`
+function formatIssues(method: Subject, root: string, issues: readonly string[]): string {
+  const name =
+    'application' in method ? `${method.application}.${method.name}` : `the event ${method.name}`
+  return `${root} does not fit ${name}: ${issues.join('; ')}`
 }
 
 /** Converts a declared error with valid data to a `DeclaredFailure`. Undeclared errors pass through. */
@@ -300,6 +308,7 @@ function toDeclaredFailure(method: AnyMethod, error: unknown, codec: PayloadCode
 export function checkImplementations(
   given: readonly unknown[],
   isImplemented: (id: string) => boolean,
+  subscribers: Subscribers,
 ): void {
   const seen = new Set<string>()
   for (const one of given) {
@@ -309,6 +318,7 @@ export function checkImplementations(
       )
     if (seen.has(one.application) || isImplemented(one.application))
       throw invalid(`contract ${one.application} is already implemented on this node`)
+    subscribers.checkListed(one.application, one.methods)
     seen.add(one.application)
   }
 }

@@ -1,9 +1,15 @@
-import { type CallOption, type CallOptions, callFlag } from '@nodosum/kernel/options/internal'
+import {
+  type CallOption,
+  type CallOptions,
+  callFlag,
+  described,
+} from '@nodosum/kernel/options/internal'
 import { checkJobOptions } from '../base/bullmq-options.ts'
 import { invalid } from '../base/failure.ts'
 import { checkBackoff, handlerOptions, type JobOptions, jobOptions } from '../base/job-options.ts'
 import type { Schema } from '../base/standard-schema.ts'
 import { checkProperties, type MessageDefinition } from './definitions.ts'
+import { type EventDefinition, isEvent } from './event.ts'
 
 /** A job, whose handler can report progress, run steps and return a result. */
 export interface JobDefinition<
@@ -15,6 +21,8 @@ export interface JobDefinition<
   readonly progress: Progress | undefined
   readonly keepMs: number
   readonly keepPayload?: true
+  /** The event to which the job subscribes. */
+  readonly on?: EventDefinition<Payload>
 }
 
 const dayMs = 86_400_000
@@ -37,7 +45,7 @@ const definitionOptions: CallOptions = new Map([
 ])
 
 /**
- * Defines a job for `node.enqueue`. It is stored, and runs at least once.
+ * Defines a job for `node.enqueue`, or with `on` a subscriber of an event. It is stored, and runs at least once.
  *
  * @throws `CONFIG_INVALID`, naming the invalid property
  */
@@ -46,9 +54,18 @@ export function job<
   Result extends Schema = Schema<void>,
   Progress extends Schema = Schema<never>,
 >(
-  definition: {
-    /** The schema of the payload, from any Standard Schema library. */
-    readonly payload: Payload
+  definition: (
+    | {
+        /** The schema of the payload, from any Standard Schema library. */
+        readonly payload: Payload
+        readonly on?: undefined
+      }
+    | {
+        /** Each `emit` of this event enqueues the job, with the event's payload. List the contract in the option `subscribers`. */
+        readonly on: EventDefinition<Payload>
+        readonly payload?: undefined
+      }
+  ) & {
     /** The schema of what the handler returns, for `jobs.result`. */
     readonly result?: Result
     /** The schema of what the handler passes to `context.progress`. */
@@ -65,8 +82,9 @@ export function job<
 ): JobDefinition<Payload, NoInfer<Result>, NoInfer<Progress>> {
   const call = 'job({ payload, result, progress, attempts })'
   const kept = ['result', 'progress'].filter((name) => name in Object(definition))
-  checkProperties(call, definition, ['payload', ...kept], Object.keys(Object(definition)))
-  const { payload, result, progress, ...given } = definition
+  const source = isSubscriber(definition) ? [] : ['payload']
+  checkProperties(call, definition, [...source, ...kept], Object.keys(Object(definition)))
+  const { on, payload = on?.payload as Payload, result, progress, ...given } = definition
   checkJobOptions(call, given, definitionOptions)
   if (given.keepPayload) kept.push('keepPayload')
   const {
@@ -83,9 +101,22 @@ export function job<
     guarantee: 'at-least-once',
     job: Object.freeze(options),
     ...(keepPayload && { keepPayload }),
+    ...(on && { on }),
     ...(expectedDurationMs && { expectedDurationMs }),
   } as const
   return Object.freeze({ ...message, payload, result, progress, keepMs })
+}
+
+/** @throws `CONFIG_INVALID` for an invalid `on`, such as the undefined of an import cycle */
+function isSubscriber(definition: unknown): boolean {
+  const given = Object(definition) as { readonly on?: unknown; readonly payload?: unknown }
+  const { on, payload } = given
+  if (on === undefined && (payload !== undefined || !('on' in given))) return false
+  if (!isEvent(on))
+    throw invalid(`job({ on }): on must be the result of event(), not ${described(on)}`)
+  if (payload !== undefined)
+    throw invalid('job({ on }) takes either on or payload: the event has the schema')
+  return true
 }
 
 export function isJob<Method extends MessageDefinition>(

@@ -12,10 +12,11 @@ import { InterceptedStream } from './intercepted-stream.ts'
 
 /** A call that this node is about to make. Middleware may change its metadata before `next()`. */
 export interface OutgoingCall {
-  /** The function that was called. A job is a `send`, and an atomic broadcast a `broadcast`. */
+  /** The function that was called. A job or an event is a `send`, and an atomic broadcast a `broadcast`. */
   readonly kind: 'request' | 'send' | 'broadcast' | 'stream' | 'publish'
+  /** For an event, its name. */
   readonly application: string
-  /** The contract method, or null for an untyped call. */
+  /** The contract method, or null for an event or an untyped call. */
   readonly method: string | null
   /** True for traffic of the Socket.IO, GraphQL and rate-limit adapters, which may have no caller. Otherwise absent. */
   readonly isAdapter?: boolean

@@ -1,4 +1,5 @@
 import type { BootId, Logger, NodeId, Random, Scheduler } from '@nodosum/kernel'
+import type { SubscribingContract } from '../contracts/subscribers.ts'
 import type { ErrorHook, Middleware } from '../middleware/handler-middleware.ts'
 import type { OutgoingMiddleware } from '../middleware/outgoing-middleware.ts'
 import type { MessagingOptions } from '../options.ts'
@@ -28,5 +29,7 @@ export interface MessagingDependencies {
   peerMetrics?: boolean | undefined
   middleware?: readonly Middleware[] | undefined
   outgoingMiddleware?: readonly OutgoingMiddleware[] | undefined
+  /** The contracts whose jobs subscribe to events. `emit` requires it. */
+  subscribers?: readonly SubscribingContract[] | undefined
   onError?: ErrorHook | undefined
 }

@@ -27,6 +27,7 @@ import type { EnqueueCalls } from '../contracts/enqueue-call.ts'
 import type { Implementation } from '../contracts/implement.ts'
 import type { MessageMethod } from '../contracts/method.ts'
 import type { PublishCall } from '../contracts/publish-call.ts'
+import { Subscribers } from '../contracts/subscribers.ts'
 import type { TopicCalls } from '../contracts/topic-calls.ts'
 import type { TypedCalls } from '../contracts/typed-calls.ts'
 import type { Environment } from '../environment/environment.ts'
@@ -86,6 +87,8 @@ export class MessagingService {
   readonly work: WorkDrain
   /** What `@nodosum/jobs` builds on. @internal */
   readonly jobsHost: JobsHost
+  /** @internal */
+  readonly subscribers: Subscribers
   readonly #jobs = new JobsSlot()
   readonly #environment: Environment
   readonly #options: MessagingOptions
@@ -133,12 +136,14 @@ export class MessagingService {
     }
     this.#environment = createEnvironment({ ...context, ...parts }, sessions, isControl)
     this.#links = new PeerLinks(this.#environment, sessions)
+    this.subscribers = new Subscribers(options.subscribers)
     // Look up `application` on each call, because the test cluster replaces that method to record sends.
-    const typed = contractCalls(this.#environment, (id) => this.application(id))
+    const typed = contractCalls(this.#environment, (id) => this.application(id), this.subscribers)
     this.calls = {
       ...(this.#environment.outgoing?.wrap(typed) ?? typed),
       enqueue: typed.enqueue,
       enqueueMany: typed.enqueueMany,
+      emit: typed.emit,
       // Handlers publish, and topics deliver to handlers, so one of the two is looked up late.
       publish: (...args) => this.topics.publish(...args),
     }
@@ -241,11 +246,12 @@ export class MessagingService {
   /**
    * Registers the handlers of a contract and advertises the application to the cluster.
    *
-   * @throws `CONFIG_INVALID` if it is already implemented or needs jobs that are not open, `LIMIT_PENDING` past `applicationsMax`
+   * @throws `CONFIG_INVALID` if it is already implemented, needs jobs that are not open or is missing from `subscribers`; `LIMIT_PENDING` past `applicationsMax`
    */
   implement(implementation: Implementation): void {
     const id = parseApplicationId(implementation.application, 'application')
     this.#jobs.check(implementation)
+    this.subscribers.checkListed(id, implementation.methods)
     const { handlers } = this.#applications.register(id)
     const { handlerConcurrencyMax, state, ...clusterLimits } = implementation.limits ?? {}
     // Before the handlers, so that no member sees an application without its state.

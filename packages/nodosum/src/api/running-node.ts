@@ -69,6 +69,7 @@ export class RunningNode implements Node {
   readonly send: Node['send']
   readonly enqueue: Node['enqueue']
   readonly enqueueMany: Node['enqueueMany']
+  readonly emit: Node['emit']
   readonly broadcast: Node['broadcast']
   readonly stream: Node['stream']
   readonly publish: Node['publish']
@@ -102,6 +103,7 @@ export class RunningNode implements Node {
     this.send = calls.send
     this.enqueue = calls.enqueue
     this.enqueueMany = calls.enqueueMany
+    this.emit = calls.emit
     this.broadcast = calls.broadcast
     this.stream = calls.stream
     this.publish = topics.publish
@@ -231,7 +233,11 @@ export class RunningNode implements Node {
   implement(...implementations: readonly Implementation[]): void {
     if (this.#closing !== null) throw closed()
     const { messaging } = this.#layers
-    checkImplementations(implementations, (id) => messaging.methodsOf(id).size > 0)
+    checkImplementations(
+      implementations,
+      (id) => messaging.methodsOf(id).size > 0,
+      messaging.subscribers,
+    )
     const added = implementations.map(({ application }) => application)
     checkRuleNames(this.#config, [...this.#implemented(), ...added])
     // As with the option `applications`, a client can share the start-up code of the servers.

@@ -24,6 +24,7 @@ const protections = [
   'revoked.nodeIds',
   'revoked.serialNumbers',
   'revoked.uris',
+  'subscribers',
 ]
 
 /**

@@ -8,6 +8,7 @@ import type {
   MessagingOptions,
   Middleware,
   OutgoingMiddleware,
+  SubscribingContract,
 } from '@nodosum/messaging'
 import type { QuorumOptions } from '@nodosum/quorum/options'
 import type {
@@ -165,6 +166,8 @@ export interface NodeOptions {
    * node joins.
    */
   readonly applications?: readonly Implementation[] | undefined
+  /** The contracts whose jobs subscribe to events. Give every process the same list, whatever it implements. */
+  readonly subscribers?: readonly SubscribingContract[] | undefined
   /**
    * Functions (call, next) that run around every handler of requests, messages, jobs, streams and schedules,
    * outermost first. At most 64.

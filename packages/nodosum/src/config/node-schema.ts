@@ -25,8 +25,9 @@ import {
   type Middleware,
   messagingOptions,
   type OutgoingMiddleware,
+  type SubscribingContract,
 } from '@nodosum/messaging'
-import { isImplementation } from '@nodosum/messaging/internal'
+import { isContract, isImplementation } from '@nodosum/messaging/internal'
 import { quorumOptions } from '@nodosum/quorum/options'
 import { securityOptions } from '@nodosum/security'
 import { securitySchemas } from '@nodosum/security/internal'
@@ -244,6 +245,18 @@ const table = defineOptions({
         .superRefine(checkApplications)
         .describe(
           'Contracts that this node implements, each from contract.implement({ … }). They are registered before the node joins.',
+        ),
+      subscribers: z
+        .array(
+          z
+            .custom<SubscribingContract>(isContract, {
+              error: 'must be the result of contract(), not its implementation',
+            })
+            .meta({ 'x-nodosum-type': 'Contract' }),
+        )
+        .optional()
+        .describe(
+          'The contracts whose jobs subscribe to events. Give every process the same list, whatever it implements.',
         ),
       middleware: z
         .array(

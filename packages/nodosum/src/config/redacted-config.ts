@@ -24,6 +24,7 @@ export function redactedConfig(config: NodeConfig): Readonly<Record<string, unkn
     connectAheadMax: config.connectAheadMax,
     hubs: config.hubs,
     applications: applications.map(({ application }) => application),
+    ...(config.subscribers && { subscribers: config.subscribers.map(({ id }) => id) }),
     tags: config.tags,
     access: config.access,
     revoked: revoked && { ...revoked, crl: revoked.crl?.map(redactUrl) },

@@ -13,6 +13,8 @@ import {
   type CallOptions,
   checkCallOptions,
 } from '@nodosum/kernel/options/internal'
+import type { SubscribingContract } from '@nodosum/messaging'
+import { isContract } from '@nodosum/messaging/internal'
 import { encryptedStore } from '@nodosum/store/facade/internal'
 
 /** The options of `createJobClient`. They must match those of the cluster's nodes. */
@@ -21,6 +23,8 @@ export interface JobClientOptions {
   /** The cluster's database: `postgresStore(pool)`. */
   readonly store: StoreSource
   readonly payloadKeys?: KeyProvider | undefined
+  /** The contracts whose jobs subscribe to events. `emit` requires it. */
+  readonly subscribers?: readonly SubscribingContract[] | undefined
   /** A winston or pino-compatible logger for warnings. Default: none. */
   readonly logger?: Logger | undefined
 }
@@ -34,6 +38,13 @@ const clientOptions: CallOptions = new Map([
   ['cluster', { takes: 'a string', accepts: (value) => typeof value === 'string' }],
   ['store', withMethod('postgresStore(pool)', 'open')],
   ['payloadKeys', withMethod('an object with the methods current and byId', 'byId')],
+  [
+    'subscribers',
+    {
+      takes: 'a list of contracts',
+      accepts: (value) => Array.isArray(value) && value.every(isContract),
+    },
+  ],
   ['logger', withMethod('a logger', 'warn')],
 ])
 
@@ -70,5 +81,6 @@ export function createJobClient(options: JobClientOptions): JobClient {
     },
     logger,
     store,
+    options.subscribers,
   )
 }

@@ -23,10 +23,11 @@ export class TestStores {
 
   sourceOf(
     id: string,
-    { applications }: NodeOptions,
+    { applications, subscribers }: NodeOptions,
     isKilled: () => boolean,
     openLocks: () => LockStore,
   ): StoreSource {
+    this.#hasJobs ||= subscribers !== undefined
     // The options are not validated yet.
     for (const one of Array.isArray(applications) ? applications : [])
       for (const method of one?.methods?.values() ?? []) this.#hasJobs ||= 'isJob' in method

@@ -53,6 +53,7 @@ export function createMessaging(
     peerMetrics: config.peerMetrics,
     middleware: config.middleware,
     outgoingMiddleware: config.outgoingMiddleware,
+    subscribers: config.subscribers,
     onError: config.onError,
     membership,
   })

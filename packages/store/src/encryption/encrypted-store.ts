@@ -104,6 +104,7 @@ class EncryptedStore implements MessageStore {
   declare readonly remove: MessageStore['remove']
   declare readonly backUp: MessageStore['backUp']
   readonly rewrite?: NonNullable<MessageStore['rewrite']>
+  readonly appendAll?: NonNullable<MessageStore['appendAll']>
   readonly records: JobRecords | undefined
   readonly shared: SharedJobs | undefined
   readonly newest: NewestRows | undefined
@@ -130,6 +131,7 @@ class EncryptedStore implements MessageStore {
     }
     this.#letterAt = letterLookups(store)
     if (store.rewrite !== undefined) this.rewrite = (job) => this.#rewrite(job)
+    if (store.appendAll !== undefined) this.appendAll = (...call) => this.#appendAll(...call)
     const cipher: Cipher = {
       seal: (text, binding) => this.#sealText(text, binding),
       open: (text, binding) => this.#openText(text, binding),
@@ -241,6 +243,17 @@ class EncryptedStore implements MessageStore {
     }
     const copy = { ...message, payload: Uint8Array.from(message.payload) }
     return await this.#store.append(this.#encrypt(copy, await key), transaction)
+  }
+
+  /** It awaits no key that is ready, so that the messages reach a transaction before the caller's COMMIT. */
+  async #appendAll(
+    messages: readonly MessageToStore[],
+    transaction?: SqlClient,
+  ): Promise<readonly number[]> {
+    const current = this.#keys?.current()
+    const key = current instanceof Promise ? await current : current
+    const sealed = key === undefined ? messages : messages.map((one) => this.#encrypt(one, key))
+    return await (this.#store as Required<MessageStore>).appendAll(sealed, transaction)
   }
 
   async due(wanted: Parameters<MessageStore['due']>[0]): Promise<readonly StoredMessage[]> {

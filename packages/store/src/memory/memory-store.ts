@@ -151,6 +151,7 @@ function memoryDatabase(
           .filter((job) => job.state === (state ?? job.state))
           .slice(0, limit),
       append: async (message) => append(message),
+      appendAll: async (all) => all.map((message) => append(message)),
       due: async ({
         nowMs,
         untilMs,

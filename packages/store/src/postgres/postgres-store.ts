@@ -66,8 +66,11 @@ export interface StoreSettings {
   readonly encryptionMark: EncryptionMark | null
 }
 
+/** One job, or the jobs of an event, which a batch never splits. */
+type Item = MessageToStore | MessageToStore[]
+
 interface Insert {
-  readonly message: MessageToStore
+  readonly item: Item
   /** On the monotonic clock. */
   readonly sinceMs: number
 }
@@ -89,7 +92,7 @@ export class PostgresStore implements MessageStore {
   readonly #encryptionMark: EncryptionMark | null
   readonly #groupRows: PostgresGroupRows | undefined
   readonly #acks: PostgresAcks
-  readonly #inserts: WriteBatcher<Insert, number> | undefined
+  readonly #inserts: WriteBatcher<Insert, number | number[]> | undefined
   readonly #retries: LockAwareBatcher<Retry, boolean> | undefined
   readonly #deaths: RowBatcher
   readonly #revivals: RowBatcher
@@ -201,19 +204,31 @@ export class PostgresStore implements MessageStore {
   async append(message: MessageToStore, transaction?: DatabaseClient): Promise<number> {
     if (transaction !== undefined) checkClient('send(…, { transaction })', transaction)
     const copy = this.#storable(message)
-    const position =
-      transaction instanceof BoundTransaction && this.queues !== undefined
-        ? await transaction.batch(this.#insertIn, copy, copy.payload.length)
-        : await this.#limited(() =>
-            transaction === undefined && this.#inserts !== undefined
-              ? this.#inserts.add(
-                  { message: copy, sinceMs: performance.now() },
-                  copy.payload.length,
-                )
-              : this.#insertOne(copy, transaction && withOptionalRows(transaction)),
-          )
+    const position = await this.#write(copy, copy.payload.length, transaction)
     this.#stats.pending += 1
-    return position
+    return position as number
+  }
+
+  async appendAll(
+    messages: readonly MessageToStore[],
+    transaction?: DatabaseClient,
+  ): Promise<number[]> {
+    if (transaction !== undefined) checkClient('emit(…, { transaction })', transaction)
+    const copies = messages.map((message) => this.#storable(message))
+    const bytes = copies.reduce((sum, { payload }) => sum + payload.length, 0)
+    const positions = await this.#write(copies, bytes, transaction)
+    this.#stats.pending += copies.length
+    return positions as number[]
+  }
+
+  #write(item: Item, bytes: number, transaction?: DatabaseClient): Promise<number | number[]> {
+    if (transaction instanceof BoundTransaction && this.queues !== undefined)
+      return transaction.batch(this.#insertIn, item, bytes)
+    return this.#limited(() =>
+      transaction === undefined && this.#inserts !== undefined
+        ? this.#inserts.add({ item, sinceMs: performance.now() }, bytes)
+        : this.#insertOne(item, transaction && withOptionalRows(transaction)),
+    )
   }
 
   bindTransaction<Result>(client: DatabaseClient, call: (bound: DatabaseClient) => Result): Result {
@@ -221,10 +236,10 @@ export class PostgresStore implements MessageStore {
   }
 
   readonly #insertIn = (
-    all: readonly MessageToStore[],
+    items: readonly Item[],
     client: DatabaseClient,
-  ): Promise<number[]> =>
-    (this.queues as PostgresQueues).insert(all, { client: withOptionalRows(client) })
+  ): Promise<(number | number[])[]> =>
+    insertItems(this.queues as PostgresQueues, items, { client: withOptionalRows(client) })
 
   #storable(message: MessageToStore): MessageToStore {
     this.#encryptionMark?.refusePlaintext()
@@ -246,15 +261,18 @@ export class PostgresStore implements MessageStore {
     }
   }
 
-  async #insert(queues: PostgresQueues, inserts: readonly Insert[]): Promise<number[]> {
+  async #insert(
+    queues: PostgresQueues,
+    inserts: readonly Insert[],
+  ): Promise<(number | number[])[]> {
     const { timeoutMs } = this.#connection
     // The deadline is that of the caller who has waited longest.
     const { sinceMs } = inserts[0] as Insert
     const leftMs = timeoutMs - (performance.now() - sinceMs)
     const waitMs = Math.min(timeoutMs, Math.max(insertWaitMinMs, leftMs))
-    const messages = inserts.map(({ message }) => message)
+    const items = inserts.map(({ item }) => item)
     try {
-      return await queues.insert(messages, {
+      return await insertItems(queues, items, {
         waitMs,
         isAfterTimeout: sinceMs < this.#insertFailedMs,
       })
@@ -264,9 +282,13 @@ export class PostgresStore implements MessageStore {
     }
   }
 
-  async #insertOne(message: MessageToStore, transaction?: DatabaseClient): Promise<number> {
+  async #insertOne(item: Item, transaction?: DatabaseClient): Promise<number | number[]> {
     if (this.queues !== undefined)
-      return (await this.queues.insert([message], { client: transaction }))[0] as number
+      return (await insertItems(this.queues, [item], { client: transaction }))[0] as
+        | number
+        | number[]
+    // Events require queues.
+    const message = item as MessageToStore
     const { id, application, envelope, payload, acceptedMs, expiresMs, dueMs, attempts } = message
     const times = [acceptedMs, expiresMs, dueMs].map(Math.round)
     const values = [id, application, envelope, payload, ...times, attempts]
@@ -485,4 +507,18 @@ export class PostgresStore implements MessageStore {
     const { pending, dead, bytes } = row
     this.#stats = { pending: Number(pending), dead: Number(dead), bytes: Number(bytes) }
   }
+}
+
+/** Inserts with one statement. Resolves with the position of each job, and the positions of each event. */
+function insertItems(
+  queues: PostgresQueues,
+  items: readonly Item[],
+  options: Parameters<PostgresQueues['insert']>[1],
+): Promise<(number | number[])[]> {
+  if (!items.some(Array.isArray)) return queues.insert(items as readonly MessageToStore[], options)
+  return queues.insert(items.flat(), options).then((positions) => {
+    let next = 0
+    const take = (): number => positions[next++] as number
+    return items.map((item) => (Array.isArray(item) ? item.map(take) : take()))
+  })
 }

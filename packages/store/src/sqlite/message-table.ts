@@ -5,7 +5,14 @@ import type { MessageToStore } from '@nodosum/kernel'
 import { sqliteHint } from '../list-hint.ts'
 import { runAtOf } from '../message-rows.ts'
 import type { SqlRow } from '../postgres/sql-statement.ts'
-import { newEnvelope, type QueueStatement, queuedRow, queuedRowIf } from './queue-table.ts'
+import {
+  newEnvelope,
+  payloadIndex,
+  type QueueStatement,
+  queuedRow,
+  queuedRowIf,
+  queuedRows,
+} from './queue-table.ts'
 import type { groupStatements } from './sqlite-group-rows.ts'
 import type { NewestStatement } from './sqlite-newest.ts'
 import type { RecordStatement } from './sqlite-records.ts'
@@ -101,6 +108,9 @@ export const statements = {
   appendQueued: `${queuedRow} ON CONFLICT (position) DO NOTHING`,
   appendQueuedIfFits: `${queuedRowIf} WHERE (${usedBytes}) <= ?`,
   appendQueuedAlways: `${queuedRow} ON CONFLICT (position) DO NOTHING`,
+  appendAll: `${queuedRows} WHERE true ON CONFLICT (position) DO NOTHING`,
+  appendAllIfFits: `${queuedRows} WHERE (${usedBytes}) <= ?`,
+  appendAllAlways: `${queuedRows} WHERE true ON CONFLICT (position) DO NOTHING`,
   due: `UPDATE messages SET due_ms = ?, attempts = attempts + 1 WHERE position IN (
       SELECT position FROM (
         SELECT position, length(payload) AS bytes,
@@ -145,6 +155,8 @@ export const statements = {
 export const needReserve: readonly StatementName[] = [
   'appendQueued',
   'appendQueuedIfFits',
+  'appendAll',
+  'appendAllIfFits',
   'append',
   'appendIfFits',
   'recordKey',
@@ -209,6 +221,25 @@ export function appendOperation(position: number, message: MessageToStore): Oper
   const history = failures.length === 0 ? '[]' : JSON.stringify(failures)
   operation.push(history, route, priority, Number(isRunning), runAtOf(message))
   return operation
+}
+
+/** Binds all payloads as one blob, and the other values as JSON, where a payload is its start and length. */
+export function appendAllOperation(
+  positions: readonly number[],
+  messages: readonly MessageToStore[],
+): Operation {
+  // `substr` of an empty blob is null, so the blob begins with a spare byte.
+  const payloads: Uint8Array[] = [new Uint8Array(1)]
+  let start = 2
+  const rows = messages.map((message, index) => {
+    const [, ...values] = appendOperation(positions[index] as number, message)
+    const payload = values[payloadIndex] as Uint8Array
+    const row = (values as unknown[]).with(payloadIndex, [start, payload.length])
+    payloads.push(payload)
+    start += payload.length
+    return row
+  })
+  return ['appendAll', Buffer.concat(payloads), JSON.stringify(rows)]
 }
 
 export function hasValidChecksum(row: SqlRow): boolean {

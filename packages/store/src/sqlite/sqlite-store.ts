@@ -28,7 +28,12 @@ import {
 } from '../message-rows.ts'
 import type { StoreOptions } from '../options.ts'
 import { markDamaged } from './damage-mark.ts'
-import { appendOperation, hasValidChecksum, type StatementName } from './message-table.ts'
+import {
+  appendAllOperation,
+  appendOperation,
+  hasValidChecksum,
+  type StatementName,
+} from './message-table.ts'
 import { changeAllRows, runWithinSpace } from './row-batches.ts'
 import { isCorrupt, storeError } from './sqlite-errors.ts'
 import { groupValues } from './sqlite-group-rows.ts'
@@ -184,26 +189,42 @@ export class SqliteStore implements MessageStore {
   }
 
   append(message: MessageToStore): Promise<number> {
+    const position = ++this.#sequence.last
+    const operation = appendOperation(position, message)
+    return this.#append(operation, bytesOf(message), position, message.isReplacement === true)
+  }
+
+  /** One statement, because the worker splits a transaction in which a statement fails. */
+  appendAll(messages: readonly MessageToStore[]): Promise<readonly number[]> {
+    const positions = messages.map(() => ++this.#sequence.last)
+    const bytes = messages.reduce((sum, message) => sum + bytesOf(message), 0)
+    return this.#append(appendAllOperation(positions, messages), bytes, positions, false)
+  }
+
+  #append<Result>(
+    given: Operation,
+    bytes: number,
+    result: Result,
+    isReplacement: boolean,
+  ): Promise<Result> {
     const { bytesMax, waitingBytesMax } = this.#options
     if (this.#thread.waitingBytes >= waitingBytesMax) {
       const text = `the write queue of ${this.#path} is full (layers.store.waitingBytesMax is ${waitingBytesMax})`
       const details = { option: 'layers.store.waitingBytesMax', limit: waitingBytesMax }
       return Promise.reject(new NodosumError('ERR_NODOSUM_LIMIT_PENDING', text, { details }))
     }
-    const position = ++this.#sequence.last
-    const bytes = message.payload.length + message.envelope.length
-    let operation = appendOperation(position, message)
-    if (message.isReplacement === true) operation = withoutLimits(operation)
+    let operation = given
+    if (isReplacement) operation = withoutLimits(operation)
     else if (this.#projectedBytes(bytes) > bytesMax) {
       // Near the limit, only the worker can check whether the message fits.
       operation = [`${operation[0]}IfFits`, ...operation.slice(1), bytesMax - bytes]
     }
     return this.#execute(operation, bytes, (added, [statement]) => {
       if (added === 0 && statement.endsWith('IfFits'))
-        throw this.#fullError(`a job of ${bytes} bytes`)
+        throw this.#fullError(`${Array.isArray(result) ? 'an event' : 'a job'} of ${bytes} bytes`)
       // `added` is 0 if a crashed worker had written the row, which was then counted at the restart.
       this.#pending += added as number
-      return position
+      return result
     })
   }
 
@@ -517,6 +538,10 @@ export class SqliteStore implements MessageStore {
     const failures = [{ atMs: Math.round(diedMs), code: reason, message }]
     await this.settle(position, { kind: 'dead', diedMs, reason, failures })
   }
+}
+
+function bytesOf({ payload, envelope }: MessageToStore): number {
+  return payload.length + envelope.length
 }
 
 /** Converts an append to one that skips the size and disk space checks. */
