@@ -2,3 +2,4 @@
 
 export { type JobClient, jobClient } from './bridge/job-client.ts'
 export { Outbox } from './engine/outbox.ts'
+export { subscribersTag } from './stats/subscriber-lists.ts'

@@ -16,7 +16,7 @@ const evidenceByCheck: ReadonlyMap<string, string> = new Map([
 ])
 
 /** The nodes that report these checks are witnesses, and are not affected themselves. */
-const witnessedChecks = ['dead-letters', 'stranded-jobs']
+const witnessedChecks = ['dead-letters', 'stranded-jobs', 'events']
 
 /** Describes a health problem for the list, in the same words whichever node collected the report. */
 export function healthEntry(problem: MergedProblem, rows: ClusterReport['nodes']): FoundProblem {

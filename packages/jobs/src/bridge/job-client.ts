@@ -28,6 +28,7 @@ import {
 } from '@nodosum/messaging/internal'
 import { clientJobs } from '../node/job-client.ts'
 import type { JobLookups, JobOverview } from '../queries/job-api.ts'
+import { withDigest } from './job-envelope.ts'
 import { type BuiltJob, buildJob, jobSchemas } from './job-schemas.ts'
 import { parseStoredCall } from './stored-json.ts'
 import { headerBytesOf } from './stored-size.ts'
@@ -58,6 +59,7 @@ export function jobClient(
     itemsMax: options.payloadItemsMax,
     bytesMax,
   })
+  const subscribers = new Subscribers(contracts)
   const parts = { codec, options, scheduler, sender: () => sender }
   const { jobs, append } = clientJobs({
     ...{
@@ -90,7 +92,11 @@ export function jobClient(
         throw tooLarge('the job', bytes, headerBytes, bytesMax)
       const store = async (): Promise<Enqueued> => {
         const [{ features }, { ownId }] = [job.call, job]
-        const messageId = await append(name, job, given?.to !== undefined)
+        const messageId = await append(
+          name,
+          withDigest(job, subscribers.digest),
+          given?.to !== undefined,
+        )
         return enqueuedOf(messageId, features && { features, ownId })
       }
       return { bytes, store }
@@ -107,7 +113,7 @@ export function jobClient(
       }),
     enqueueMany: (...call) => enqueueMany({ scheduler, binder, prepare }, ...call),
     emit: emitter({
-      subscribers: new Subscribers(contracts),
+      subscribers,
       outgoing: null,
       binder: () => binder,
       encode: (event, payload) => {

@@ -34,6 +34,7 @@ export interface JobLane {
 export function enqueuerOf(
   environment: Pick<Environment, 'options' | 'directory'>,
   outbox: { enqueue(message: DurableMessage): Promise<string> },
+  digest: string | null,
 ): Enqueuer {
   return (
     { name, class: laneClass },
@@ -54,12 +55,18 @@ export function enqueuerOf(
         to,
         isBroadcast && { isDisposable: environment.directory.isDisposable?.(to as NodeId) },
       )
-      return outbox.enqueue(message).catch((error: unknown) => {
+      return outbox.enqueue(withDigest(message, digest)).catch((error: unknown) => {
         traffic.countNotStored()
         throw error
       })
     }
   }
+}
+
+/** Lets the workers of an event's job compare their subscribers with its emitter's. */
+export function withDigest<Job extends DurableMessage>(job: Job, digest: string | null): Job {
+  if (digest === null || job.batch === undefined) return job
+  return { ...job, call: { ...job.call, subscribers: digest } }
 }
 
 export function durableMessage(

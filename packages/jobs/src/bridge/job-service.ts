@@ -6,6 +6,7 @@ import type { JobShutdown } from '../node/job-shutdown.ts'
 import type { Jobs } from '../queries/job-api.ts'
 import type { JobInspector } from '../queries/job-inspector.ts'
 import type { StoredSnapshot } from '../stats/snapshot.ts'
+import { SubscriberLists } from '../stats/subscriber-lists.ts'
 import { sharedStoreApplication } from '../workers/job-channel.ts'
 import type { DeadLetter, DeadLetters } from './dead-letters.ts'
 import { enqueuerOf } from './job-envelope.ts'
@@ -27,6 +28,8 @@ export interface OpenJobsOptions {
   storeRegisters?: (() => Pick<LockStore, 'read' | 'write'> | undefined) | undefined
   /** Set if other processes may work on the shared store without joining this node's cluster. @internal */
   isAlone?: boolean
+  /** Set if this node is no member, so that nobody sees its tags. @internal */
+  isClient?: boolean
   /** While it returns true, this node leaves the jobs in its shared store to other nodes. */
   onlyEnqueues?: () => boolean
   /** Returns the URI in this node's certificate, by which access rules judge its jobs in a shared store. */
@@ -59,6 +62,8 @@ export class JobService {
   readonly namedJobs: NamedJobs
   /** @internal */
   readonly jobShutdown: JobShutdown
+  /** Null without the option `subscribers`. @internal */
+  readonly subscriberLists: SubscriberLists | null
   readonly #messaging: MessagingService
   readonly #jobs: NodeJobs
 
@@ -70,7 +75,10 @@ export class JobService {
     const channel = applications.jobChannel.application
     // Look up `application` on each call, because the test cluster replaces that method to record sends.
     const application = (id: string) => messaging.application(id)
+    const { digest } = messaging.subscribers
+    const subscriberLists = digest === null ? null : new SubscriberLists(digest, context.scheduler)
     const jobs = nodeJobs({
+      subscriberLists,
       ...{ ...context, environment, links, application, audit, control, isControl, onlyEnqueues },
       openStore: options.openStore ?? null,
       openRegisters: options.storeRegisters,
@@ -82,11 +90,12 @@ export class JobService {
       handlersOf: (id) => applications.get(id)?.handlers,
       hasRunningHandlers: () => applications.busy > 0,
     })
-    host.attach(portOf(jobs, host))
+    host.attach(portOf(jobs, host, options.isAlone || options.isClient ? digest : null))
     channel.onMessage(jobs.control.onMessage)
     channel.onRequest(jobs.control.onRequest)
     this.#messaging = messaging
     this.#jobs = jobs
+    this.subscriberLists = subscriberLists
     this.jobs = jobs.queries
     this.deadLetters = jobs.stored.deadLetters
     this.guardedDeadLetters = jobs.guardedDeadLetters
@@ -165,11 +174,11 @@ export class JobService {
   }
 }
 
-function portOf(jobs: NodeJobs, { environment }: JobsHost): JobsPort {
+function portOf(jobs: NodeJobs, { environment }: JobsHost, digest: string | null): JobsPort {
   const { stored } = jobs
   return {
     outbox: stored,
-    enqueuer: enqueuerOf(environment, stored),
+    enqueuer: enqueuerOf(environment, stored, digest),
     receiver: (runner, outcomes) => new JobIntake(runner, outcomes, environment, jobs),
     hasDueJobs: () => jobs.hasDueJobs,
     pending: () => stored.outbox?.snapshot().pending ?? 0,

@@ -17,6 +17,7 @@ import {
 import type { Outbox } from '../engine/outbox.ts'
 import { NodeJobs } from '../node/node-jobs.ts'
 import type { JobHost } from '../node/ports.ts'
+import type { SubscriberLists } from '../stats/subscriber-lists.ts'
 import { type DeadLetter, deadLetterFormat } from './dead-letters.ts'
 import { jobFrames } from './job-frames.ts'
 import { routeOf, withoutOwner } from './job-route.ts'
@@ -35,6 +36,7 @@ type Bridged = 'calls' | 'frames' | 'schemas' | 'checkValue' | 'keys' | 'access'
 interface Messaging extends NodeContext, Omit<JobHost, Bridged | keyof NodeContext> {
   readonly environment: Environment
   readonly links: PeerLinks
+  readonly subscriberLists: SubscriberLists | null
   application(id: string): Application
 }
 
@@ -55,6 +57,8 @@ export function nodeJobs(messaging: Messaging): Jobs {
       hasRule: ({ to }) => isRule(to),
       withoutOwner: (application, call) => withoutOwner(application, call, directory),
       deliver: (job, call, terms, worker) => {
+        if (call.subscribers && call.sender)
+          messaging.subscriberLists?.sawJob(call.subscribers, call.sender.from, job.acceptedMs)
         const application = messaging.application(job.application)
         const isDefault = call.lane === application.name
         const lane = isDefault ? application : application.lane(call.lane, { class: call.class })

@@ -32,6 +32,7 @@ export function parseStoredCall(envelope: string): StoredCall | null {
       idempotencyKey,
       orderingKey,
       call.group,
+      call.subscribers,
     ) &&
     isAbsentOr(isNumber, notBeforeMs, redeliveryMinMs, redeliveryMaxMs, handlerTimeoutMs) &&
     isAbsentOr(Number.isSafeInteger, call.priority, call.crashesMax, call.groupConcurrencyMax) &&

@@ -1,3 +1,4 @@
+import { hashText } from '@nodosum/kernel/internal'
 import { invalid } from '../base/failure.ts'
 import type { EventDefinition } from './event.ts'
 import type { MethodHandler } from './handler.ts'
@@ -16,20 +17,24 @@ export function isContract(value: unknown): value is SubscribingContract {
 
 /** The jobs that subscribe to each event. Nothing is stored: the code of the emitting process decides. */
 export class Subscribers {
-  readonly #isGiven: boolean
+  /** Identifies the subscriptions, whatever their order and options. Null without the option `subscribers`. */
+  readonly digest: string | null
   readonly #jobs = new Map<string, JobMethod[]>()
 
   constructor(contracts: readonly SubscribingContract[] | undefined) {
-    this.#isGiven = contracts !== undefined
     for (const job of (contracts ?? []).flatMap(Object.values) as JobMethod[]) {
       if (job.on === undefined || this.#has(job.on.name, job.application, job.name)) continue
       this.#jobs.set(job.on.name, [...this.#of(job.on.name), job])
     }
+    const names = [...this.#jobs].flatMap(([event, jobs]) =>
+      jobs.map(({ application, name }) => `${event} ${application} ${name}`),
+    )
+    this.digest = contracts ? (hashText(names.sort().join()) >>> 0).toString(36) : null
   }
 
   /** Returns the jobs in the order of the list. @throws `CONFIG_INVALID` without the option `subscribers` */
   of({ name }: EventDefinition): readonly JobMethod[] {
-    if (this.#isGiven) return this.#of(name)
+    if (this.digest !== null) return this.#of(name)
     throw invalid(
       `cannot emit ${name}, because this process does not know the subscribers: give every process the same option subscribers, such as [billing, mail]`,
     )

@@ -32,6 +32,7 @@ export function healthOf(
     ...(layers.foreignMembers?.health() ?? []),
     ...(layers.outsiders?.health() ?? []),
     ...layers.jobs.jobHealth(),
+    ...(layers.jobs.subscriberLists?.health(layers.config.profile !== 'development') ?? []),
     ...layers.messaging.topics.health(),
     ...(layers.schedules?.health() ?? []),
     ...(layers.quorum?.isUsed !== true

@@ -1,5 +1,7 @@
 import { createHash } from 'node:crypto'
+import { subscribersTag } from '@nodosum/jobs/internal'
 import { reservedPrefix } from '@nodosum/kernel/internal'
+import { Subscribers } from '@nodosum/messaging/internal'
 import { hubTags, relayTags } from '@nodosum/topology'
 import type { Member } from '../base/member.ts'
 import type { NodeConfig } from './node-options.ts'
@@ -36,18 +38,20 @@ export function labelOf(config: NodeConfig): ConfigurationLabel {
 }
 
 /**
- * Returns the user's tags plus an internal one with the configuration label. A tag is used because tags reach
+ * Returns the user's tags plus internal ones, such as the configuration label. A tag is used because tags reach
  * every member and can change at run time.
  */
 export function announcedTags(config: NodeConfig): Readonly<Record<string, string>> {
   const { hash, version } = labelOf(config)
   // Put the label first: only the first tags fit in the member record, and the rest are fetched later.
   const label = version === null ? hash : `${hash} ${version}`
+  const { digest } = new Subscribers(config.subscribers)
   const tags = Object.entries({
     [tag]: label,
     ...relayTags(config),
     ...(config.hubs && hubTags(config)),
     ...config.tags,
+    ...(digest !== null && { [subscribersTag]: digest }),
   })
   // Other members decode a lone surrogate as U+FFFD, and this node must see the same tags.
   return Object.fromEntries(

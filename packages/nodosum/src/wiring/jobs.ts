@@ -30,6 +30,7 @@ export function createJobs(
     openStore: openStore ?? undefined,
     storeRegisters: config.store?.openLocks === undefined ? undefined : storeRegisters,
     isAlone: config.join.alone === true && config.discovery === undefined,
+    isClient: config.client === true,
     onlyEnqueues: () =>
       config.client === true ||
       (foreignMembers !== null && (!foreignMembers.hasChecked || foreignMembers.refusal !== null)),

@@ -80,6 +80,7 @@ export async function wireLayers(
       messaging,
     )
     connectEvents(base, security, network.pool, membership, sessions, messaging, peerSecurity)
+    jobs.subscriberLists?.follow(membership)
     connectClients(base, network, membership, messaging)
     hooks.accept = sessions.accept
 
