@@ -79,10 +79,11 @@ export function Processor(
   }
 }
 
-/** Handles a job, message, request or stream of the contract in the class's `@Processor`. */
+/** Handles a job, message, request or stream of the contract in the class's `@Processor`. A job may subscribe to an event. */
 export function Process<Method extends AnyMethod>(
   method: Method,
 ): HandlerDecorator<ValueOf<HandlersOf<{ method: Method }>>> {
+  refuseEvent('@Process', method)
   if (typeof method?.application !== 'string')
     throw invalid('@Process takes a method of a contract, such as @Process(mail.welcome)')
   return methodDecorator({ kind: 'process', method })
@@ -104,6 +105,7 @@ export function Subscribe<Part extends string, Payload, const OnGap extends stri
   (payload: Payload, context: TopicContext<Part>) => unknown,
   Record<NoInfer<OnGap>, (gap: Gap) => unknown>
 > {
+  refuseEvent('@Subscribe', topic)
   const { key = {}, onGap, ...others } = options
   const [unknown] = Object.keys(others)
   if (unknown !== undefined)
@@ -117,6 +119,14 @@ export function Schedule(
   options: ScheduleOptions,
 ): HandlerDecorator<(context: ScheduleContext) => unknown> {
   return methodDecorator({ kind: 'schedule', name, options })
+}
+
+/** Users of `@OnEvent` expect to pass the event itself, but only a job in a contract is known to the emitters. */
+function refuseEvent(decorator: string, given: { kind: string; name: string } | undefined): void {
+  if (given?.kind !== 'event') return
+  throw invalid(
+    `${decorator} does not take the event ${given.name}: add job({ on: event }) to a contract, list that contract in the option subscribers, and give the job to @Process`,
+  )
 }
 
 function methodDecorator(trigger: Trigger): (target: object, property: Property) => void {

@@ -56,7 +56,7 @@ export class NodosumModule {
 
   /**
    * Starts an in-memory node, without sockets or a database. It also replaces the node of an imported `forRoot`,
-   * of whose options it keeps `applications`, the middleware and `onError`.
+   * of whose options it keeps `applications`, `subscribers`, the middleware and `onError`.
    */
   static forTesting(options: TestNodeOptions = {}): DynamicModule {
     return optionsModule(testOptions.token, { useFactory: () => options })
@@ -148,14 +148,15 @@ async function startNode(root?: NodosumModuleOptions, test?: TestNodeOptions): P
 
 async function startTestNode(root: NodosumModuleOptions, test: TestNodeOptions): Promise<Node> {
   const { createTestCluster } = await import('nodosum/testing')
-  const { applications, middleware, outgoingMiddleware, onError } = root
+  const { applications, subscribers, middleware, outgoingMiddleware, onError } = root
+  const kept = { applications, subscribers, middleware, outgoingMiddleware, onError }
   const { logLevel, logger = nestLogger(logLevel), ...options } = test
   const layers = { ...test.layers, messaging: { drainNoticeMs: 0, ...test.layers?.messaging } }
   const cluster = await createTestCluster({
     nodes: ['test'],
     sharedStore: true,
     logger,
-    options: { applications, middleware, outgoingMiddleware, onError, ...options, layers },
+    options: { ...kept, ...options, layers },
   })
   const node = cluster.node('test')
   void node.closed.then(() => cluster.close())

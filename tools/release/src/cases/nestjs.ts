@@ -127,6 +127,8 @@ async function deploy(project: Project, programs: Program[]): Promise<void> {
   const web = await underLoad(startWeb())
   assert.equal(await underLoad(oldWeb.stop()), 'SIGTERM')
   for (const sku of skus) if (!oldWorker.output.includes(sku)) await worker.prints(sku)
+  for (const sku of skus)
+    if (!oldWorker.output.includes(`invoiced ${sku}`)) await worker.prints(`invoiced ${sku}`)
   for (const program of [web, worker]) assert.equal(await program.stop(), 'SIGTERM')
 
   const output = programs.map((program) => program.output).join('')
