@@ -1,6 +1,7 @@
 /** BullMQ on Redis or PostgreSQL, without TLS. Its workers fetch one job at a time; batches need BullMQ Pro. */
-import { createPostgresBackend, Queue, Worker, withBackend } from 'bullmq'
+import { createPostgresBackend, FlowProducer, Queue, Worker, withBackend } from 'bullmq'
 import { Redis } from 'ioredis'
+import { jobOfSubscriber, subscriberNames } from '../src/jobs/event-queue.ts'
 import {
   type Job,
   type JobQueue,
@@ -64,3 +65,24 @@ function bullmq(server: 'redis' | 'postgres', keepsResults: boolean): JobQueue {
 export const jobQueue: JobQueue = bullmq('redis', false)
 export const onPostgres: JobQueue = bullmq('postgres', false)
 export const onPostgresWithResults: JobQueue = bullmq('postgres', true)
+
+/** BullMQ has no subscriptions. Its documentation advises a `FlowProducer` to add to several queues at once. */
+export const events: JobQueue = {
+  async startProducer(settings) {
+    const flows = new FlowProducer({ connection: redisClient(settings) })
+    await flows.waitUntilReady()
+    const [queueNames, opts] = [subscriberNames(), { removeOnComplete: true }]
+    return {
+      enqueue: (data) =>
+        flows.addBulk(queueNames.map((queueName) => ({ name, queueName, data, opts }))),
+    }
+  },
+
+  async startWorker(settings, handle) {
+    for (const [at, queueName] of subscriberNames().entries()) {
+      const options = { connection: redisClient(settings), concurrency: workerSlots }
+      const run = ({ data }: { data: Job }): Promise<void> => handle(jobOfSubscriber(at, data))
+      await new Worker<Job>(queueName, run, options).waitUntilReady()
+    }
+  },
+}

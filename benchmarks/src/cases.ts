@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Case } from './case.ts'
 import { callCases, deadJobCases } from './jobs/call-cases.ts'
+import { eventCases } from './jobs/event-cases.ts'
 import { jobSubjects } from './jobs/job-subjects.ts'
 import { postgresProgram } from './jobs/servers.ts'
 import type { SchedulesWork, TenantsWork, Work } from './subject.ts'
@@ -321,6 +322,7 @@ export const cases: readonly Case[] = [
   ...casesOf('etcd', locks, { isPeer: true }),
   ...jobCases,
   ...callCases,
+  ...eventCases,
   ...redisCases,
 ]
 
@@ -439,7 +441,7 @@ export function brief(work: Work): Work {
     return { ...work, count: Math.ceil(work.count / 50) }
   if (work.kind === 'schedules') return { ...work, ms: 50, count: Math.ceil(work.count / 100) }
   if (work.kind === 'job-page') return { ...work, ms: 50, waiting: Math.min(work.waiting, 200) }
-  if (work.kind === 'job-calls') return { ...work, size: 200 }
+  if (work.kind === 'job-calls') return { ...work, size: Math.min(work.size, 200) }
   if (work.kind === 'tenants') {
     const backlog = work.backlog / 50
     return 'ms' in work ? { ...work, backlog, ms: 200 } : { ...work, backlog, tenants: 10 }

@@ -2,6 +2,7 @@
 import { lastRelease } from '../../tools/test-support/src/last-release.ts'
 import type { Goal } from './goal.ts'
 import { callGoals } from './jobs/call-cases.ts'
+import { eventGoals } from './jobs/event-cases.ts'
 import { type CaseResult, median, quantile } from './statistics.ts'
 
 /** The release that the goals compare with. */
@@ -327,6 +328,7 @@ export const goals: readonly Goal[] = [
     aim: 1,
   },
   ...callGoals,
+  ...eventGoals,
   {
     title: 'plain publish to two subscribers ÷ Redis pub/sub',
     of: 'nodosum-publish-bytes',

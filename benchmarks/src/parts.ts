@@ -3,6 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { linkCases, redisCases } from './cases.ts'
 import { callCases } from './jobs/call-cases.ts'
+import { eventCases } from './jobs/event-cases.ts'
 import type { Report } from './statistics.ts'
 
 const product = (subjects: readonly string[], works: readonly string[]): string[] =>
@@ -28,6 +29,7 @@ export type Part =
   | 'job-page'
   | 'tenants'
   | 'schedules'
+  | 'events'
   | 'jetstream'
   | 'locks'
   | 'redis'
@@ -65,6 +67,7 @@ const casesByPart: Readonly<Record<Part, readonly string[]>> = {
   'job-page': ['job-page-200', 'job-page-200000'],
   tenants: ['limited-tenant', 'small-tenants', 'small-tenants-alone'],
   schedules: ['stored-schedules-idle', 'stored-schedules-due', 'declared-schedules-idle'],
+  events: eventCases.map(({ name }) => name),
   jetstream: ['h2-stored-64', 'jetstream-stored-64'],
   locks: product(['h2', 'etcd', 'postgres', 'postgres-rows'], ['lock-64']),
   redis: redisCases.map(({ name }) => name),

@@ -114,9 +114,11 @@ export interface JobCallsWork {
    * - `calls`: all calls, with a backlog of `size` jobs.
    * - `dead`: only the last failure and the retry of that backlog.
    * - `steps`, `postponed-steps`: one job with `size` steps, whose statements are counted.
+   * - `emit`: `size` events for `subscribers`, each in a transaction whose statements are counted.
    */
-  readonly script: 'calls' | 'dead' | 'steps' | 'postponed-steps'
+  readonly script: 'calls' | 'dead' | 'steps' | 'postponed-steps' | 'emit'
   readonly size: number
+  readonly subscribers?: number
 }
 
 /** A limited tenant has a backlog. A round counts its jobs for `ms`, or waits for those of some small `tenants`. */

@@ -137,6 +137,25 @@ it('schedules are judged too, and a cost that has only an aim is never missed', 
   expect(lines).toMatch(/^met .*declared schedules = 20\.00 .*floor none; aim 1: needs 95 % less/m)
 })
 
+it('events are judged by CPU time and by statements, and without the baseline', () => {
+  const withCpu = (name: string, us: number): CaseResult => ({
+    ...result(name, 1_000),
+    meta: { cpuUsPerMessage: us },
+    series: { cpuUsPerMessage: result(name, us).rounds },
+  })
+  const cases = [
+    withCpu('postgres-events', 400),
+    withCpu('pg-boss-events', 1_000),
+    result('postgres-emit-10', 2),
+  ]
+  const page = partSection('events', { machine, cases })
+  expect(page).toContain('| **Nodosum, PostgreSQL** | 1,000 | 400 |')
+  expect(page).toMatch(/`publish` \| 0\.400 .*at most 0\.35: \*\*missed/)
+  expect(page).toMatch(/10 subscribers \| 2\.00 .*at most 1: \*\*missed/)
+  const needed = goals.filter(({ of }) => casesOfPart('events').includes(of)).flatMap(casesOfGoal)
+  expect(new Set(needed)).toEqual(new Set(casesOfPart('events')))
+})
+
 it('a doubled job fails, also in a later round, and does not hide a lost one', () => {
   const ledger = new JobLedger()
   const first = ledger.reserve(1)

@@ -24,6 +24,8 @@ let script: CallScript | undefined
 async function start(settings: QueueSettings): Promise<CallScript> {
   if (subject === 'sqlite' || subject === 'postgres')
     return (await import('./nodosum-calls.ts')).nodosumCalls(subject, settings, release)
+  if (subject === 'postgres-transaction-events')
+    return (await import('./nodosum-events.ts')).emitStatements(settings)
   return (await loadPeer<(settings: QueueSettings) => CallScript>('bullmq-calls', 'calls'))(
     settings,
   )

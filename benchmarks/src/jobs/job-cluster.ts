@@ -11,6 +11,7 @@ import { jobSubjectNamed } from './job-subjects.ts'
 import {
   type DatabaseServer,
   type SharedPostgres,
+  startPostgres,
   startPostgresWithSnapshot,
   startRedis,
 } from './servers.ts'
@@ -32,9 +33,12 @@ export class JobCluster {
   #jobsPerMs = 1
   #warmUpJobs = 0
   readonly #hasDefaultSlots: boolean | undefined
+  readonly #jobsPerEnqueue: number
 
   private constructor(subject: string, isBuilt: boolean) {
-    this.#hasDefaultSlots = jobSubjectNamed(subject).hasDefaultSlots
+    const { hasDefaultSlots, subscribers = 1 } = jobSubjectNamed(subject)
+    this.#hasDefaultSlots = hasDefaultSlots
+    this.#jobsPerEnqueue = subscribers
     const start = (name: ProcessName): Child<Command, Reply> =>
       new Child(`${subject} ${name}`, 'jobs/job-process.ts', [subject], {
         isBuilt,
@@ -54,13 +58,15 @@ export class JobCluster {
     isBuilt: boolean,
     postgres: SharedPostgres,
   ): Promise<JobCluster> {
-    const { server, snapshotJobs = 0, retriedJobs = 0 } = jobSubjectNamed(subject)
+    const { server, subscribers, snapshotJobs = 0, retriedJobs = 0 } = jobSubjectNamed(subject)
     const cluster = new JobCluster(subject, isBuilt)
     try {
       cluster.#warmUpJobs = snapshotJobs + retriedJobs
       if (snapshotJobs > 0) cluster.#server = await startPostgresWithSnapshot()
-      else if (server !== null)
-        cluster.#server = await (server === 'redis' ? startRedis() : postgres.createDatabase())
+      else if (server === 'redis') cluster.#server = await startRedis()
+      // Events are compared by CPU time, which on a shared server includes the other cases' polls and vacuums.
+      else if (subscribers !== undefined) cluster.#server = await startPostgres()
+      else if (server !== null) cluster.#server = await postgres.createDatabase()
       await cluster.#startRole('producer', 'start-producer')
       await Promise.all(workerNames.map((name) => cluster.#startRole(name, 'start-worker')))
       return cluster
@@ -86,7 +92,7 @@ export class JobCluster {
   async round(work: Work): Promise<Round> {
     if (work.kind !== 'jobs') throw new Error(`a job queue cannot run the workload "${work.kind}"`)
     const count = Math.max(jobsPerRoundMin, Math.round(this.#jobsPerMs * work.ms))
-    const firstId = this.#ledger.reserve(count)
+    const firstId = this.#ledger.reserve(count * this.#jobsPerEnqueue)
     const before = await this.#cpuUsage()
     const { startedNs, endedNs } = await this.#processes.producer.request(
       { command: 'enqueue', work, firstId, count },

@@ -24,7 +24,7 @@ export type Reply =
   | ({ readonly reply: 'handled' } & Handled)
   | { readonly reply: 'usage'; readonly cpuUs: number }
 
-const { load, keepsResults } = jobSubjectNamed(process.argv[2] ?? '')
+const { load, keepsResults, subscribers = 1 } = jobSubjectNamed(process.argv[2] ?? '')
 const queue = load()
 let producer: Producer | undefined
 let lastJob: { readonly id: number; readonly enqueued: unknown } | undefined
@@ -45,7 +45,7 @@ async function enqueue(
   const { enqueue: enqueueOne, enqueueBulk } = producer
   const text = paddingFor(bytes)
   let taken = 0
-  const nextJob = (): Job => ({ id: firstId + taken++, text })
+  const nextJob = (): Job => ({ id: firstId + subscribers * taken++, text })
   if (isBulk) {
     if (enqueueBulk === undefined) throw new Error('this queue has no bulk call')
     while (taken < count) {

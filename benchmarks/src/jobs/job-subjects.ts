@@ -1,4 +1,5 @@
 /** The compared job queues, in the order of the results. */
+import { eventSubscribers } from './event-queue.ts'
 import type { JobQueue } from './job-queue.ts'
 
 interface JobSubject {
@@ -7,6 +8,8 @@ interface JobSubject {
   readonly isPeer: boolean
   /** Its cases: `jobs` enqueues each job with its own call. Default: both for a peer, and otherwise `jobs`. */
   readonly works?: readonly ('jobs' | 'bulk-jobs')[]
+  /** Its `enqueue` emits an event, which becomes a job for each of this many subscribers. */
+  readonly subscribers?: number
   readonly keepsResults?: boolean
   readonly hasDefaultSlots?: boolean
   /** The rounds begin after this many jobs have run beside an open snapshot, which stays open. */
@@ -25,6 +28,9 @@ export async function loadPeer<Queue = JobQueue>(name: string, queue = 'jobQueue
 }
 
 const retriedJobs = 250_000
+const events = { server: 'postgres', works: [], subscribers: eventSubscribers } as const
+const nodosumEvents = async (hasTransactions: boolean): Promise<JobQueue> =>
+  (await import('./nodosum-events.ts')).nodosumEvents(hasTransactions)
 
 export const jobSubjects: Readonly<Record<string, JobSubject>> = {
   sqlite: {
@@ -124,6 +130,37 @@ export const jobSubjects: Readonly<Record<string, JobSubject>> = {
     keepsResults: true,
     isVariant: true,
     load: () => loadPeer('bullmq', 'onPostgresWithResults'),
+  },
+  'postgres-events': {
+    ...events,
+    title: '**Nodosum, PostgreSQL**',
+    isPeer: false,
+    load: () => nodosumEvents(false),
+  },
+  'pg-boss-events': {
+    ...events,
+    title: 'pg-boss',
+    isPeer: true,
+    load: () => loadPeer('pg-boss', 'events'),
+  },
+  'bullmq-events': {
+    ...events,
+    title: 'three BullMQ queues on Redis',
+    server: 'redis',
+    isPeer: true,
+    load: () => loadPeer('bullmq', 'events'),
+  },
+  'postgres-transaction-events': {
+    ...events,
+    title: '**Nodosum, PostgreSQL**, in a transaction',
+    isPeer: false,
+    load: () => nodosumEvents(true),
+  },
+  'pg-boss-transaction-events': {
+    ...events,
+    title: 'pg-boss, in a transaction',
+    isPeer: true,
+    load: () => loadPeer('pg-boss', 'eventsInTransactions'),
   },
 }
 

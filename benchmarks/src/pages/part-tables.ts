@@ -2,6 +2,7 @@
 import { goalTable } from '../goal-table.ts'
 import { checkGoals } from '../goals.ts'
 import { callsTable } from '../jobs/call-cases.ts'
+import { eventsTable } from '../jobs/event-cases.ts'
 import { jobsTable, singleJobsTable } from '../jobs/jobs-page.ts'
 import type { Part } from '../parts.ts'
 import { redisTable } from '../redis/redis-page.ts'
@@ -132,6 +133,7 @@ const tables: Readonly<Partial<Record<Part, Table>>> = {
     meta('jobs/s', 'jobsPerS'),
     { head: 'all done after, s', cell: (one) => (one.unit === 's' ? figureText(one.median) : '') },
   ),
+  events: eventsTable,
   jetstream: table(
     { h2: '**Nodosum, SQLite**', jetstream: 'NATS JetStream, mTLS' },
     median('jobs/s', 'stored-64'),

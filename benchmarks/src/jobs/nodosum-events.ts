@@ -1,0 +1,65 @@
+import { contract, createNode, event, job } from 'nodosum'
+import { type CallScript, HandledJobs } from './call-meter.ts'
+import { startProxy } from './counting-proxy.ts'
+import {
+  eventSubscribers,
+  inTransactions,
+  jobOfSubscriber,
+  subscriberNames,
+} from './event-queue.ts'
+import type { Job, JobQueue, QueueSettings } from './job-queue.ts'
+import { payload, prepareNode } from './nodosum-queue.ts'
+
+const placed = event('benchmark.placed', { payload })
+
+/** Each subscriber is a contract of its own. Without `handle`, the node only emits. */
+async function startNode(settings: QueueSettings, count: number, handle?: (job: Job) => unknown) {
+  const subscribers = subscriberNames(count).map((name) =>
+    contract(name, { run: job({ on: placed }) }),
+  )
+  const applications = subscribers.flatMap((subscriber, at) =>
+    handle === undefined
+      ? []
+      : subscriber.implement({ run: async (one) => void (await handle(jobOfSubscriber(at, one))) }),
+  )
+  return createNode({ ...(await prepareNode('postgres', settings)), subscribers, applications })
+}
+
+export function nodosumEvents(hasTransactions: boolean): JobQueue {
+  return {
+    async startProducer(settings) {
+      const node = await startNode(settings, eventSubscribers)
+      return hasTransactions
+        ? inTransactions(settings, (one, transaction) => node.emit(placed, one, { transaction }))
+        : { enqueue: (one) => node.emit(placed, one) }
+    },
+    async startWorker(settings, handle) {
+      await startNode(settings, eventSubscribers, handle)
+    },
+  }
+}
+
+/** Counts on the wire what the caller's connection sends for an event, besides its BEGIN and COMMIT. */
+export function emitStatements(settings: QueueSettings): CallScript {
+  let script: CallScript | undefined
+  return async (work, meter) => {
+    script ??= await startCounting(settings, work.subscribers ?? eventSubscribers)
+    await script(work, meter)
+  }
+}
+
+async function startCounting(settings: QueueSettings, subscribers: number): Promise<CallScript> {
+  const handled = new HandledJobs()
+  const node = await startNode(settings, subscribers, ({ id }) => handled.add(id))
+  const { port, totals } = await startProxy('postgres', settings.port)
+  const { enqueue } = inTransactions({ ...settings, port }, (one, transaction) =>
+    node.emit(placed, one, { transaction }),
+  )
+  let nextId = 0
+  return async ({ size }, meter) => {
+    const before = totals.statements
+    for (let at = 0; at < size; at++, nextId += subscribers) await enqueue({ id: nextId, text: '' })
+    await handled.take(size * subscribers, async () => (await node.jobs.count()).length === 0)
+    meter.more.statements = (totals.statements - before) / size - 2
+  }
+}
