@@ -256,6 +256,7 @@ requirements:
       - tests/jobs/simulated-faults.test.ts
       - chaos/test/stored/job-upgrade.test.ts
       - chaos/test/stored/job-feature-upgrade.test.ts
+      - chaos/test/job-faults/events.test.ts
       - tests/jobs/results.test.ts
       - tests/jobs/awaited-children.test.ts
       - tests/jobs/kept-jobs.test.ts

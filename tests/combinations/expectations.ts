@@ -35,7 +35,9 @@ const each = <Name extends PlaceName>(names: readonly Name[], cell: Cell) =>
   Object.fromEntries(names.map((name) => [name, cell])) as Record<Name, Cell>
 
 const requests = ['request', 'idempotent request', 'request with a key'] as const
-const jobs = ['job', 'step', 'fallback step', "lock's holder"] as const
+const enqueued = ['job', 'step', 'fallback step', "lock's holder"] as const
+const jobs = [...enqueued, "event's subscriber"] as const
+const unlockedJobs = ['job', 'step', 'fallback step', "event's subscriber"] as const
 const adapters = ['Socket.IO', 'GraphQL', 'rate limit'] as const
 const oneWay = ['message', 'subscriber', ...adapters] as const
 const replying = [...requests, 'stream', 'state.use'] as const
@@ -92,7 +94,7 @@ const declaredError = each(replying, outcome(['threw'], 'SOLD_OUT'))
 /** The code runs once, and both repeats get `answer`. */
 const repeated = (answer: string): Record<PlaceName, Cell> => ({
   ...each(everywhere, 'the call takes no idempotency key'),
-  ...each([...requests, 'state.use', 'message', 'confirmed message', ...jobs], {
+  ...each([...requests, 'state.use', 'message', 'confirmed message', ...enqueued], {
     ...undisturbed,
     repeats: [answer, answer],
   }),
@@ -119,7 +121,7 @@ export const expectations: Record<EventName, Record<PlaceName, Cell>> = {
   'ignored timeout': {
     ...each(replying, outcome(['done'], 'REQUEST_TIMEOUT')),
     'confirmed message': outcome(['done'], 'DELIVERY_UNKNOWN'),
-    ...each(['job', 'step', 'fallback step', 'tick'], outcome(['done', 'done'], 'ok', failure)),
+    ...each([...unlockedJobs, 'tick'], outcome(['done', 'done'], 'ok', failure)),
     // The second attempt times out while it waits for the lock of the first.
     "lock's holder": outcome(['done'], 'JOB_FAILED', failure, failure, deadLetter, [
       'health names the lock',
@@ -175,7 +177,9 @@ export const expectations: Record<EventName, Record<PlaceName, Cell>> = {
   'rejecting middleware': {
     ...each([...replying, 'confirmed message'], outcome([], 'REMOTE_ERROR', failure)),
     ...each(['message', 'subscriber'], outcome([], 'ok', failure)),
-    ...each(jobs, outcome([], 'JOB_FAILED', failure, deadLetter)),
+    ...each(enqueued, outcome([], 'JOB_FAILED', failure, deadLetter)),
+    // It rejects the job of each subscriber.
+    "event's subscriber": outcome([], 'JOB_FAILED', failure, failure, deadLetter, deadLetter),
     tick: outcome([], 'ok', failure, deadTick),
     'Socket.IO': outcome([], 'ok', failure, adapterFailure),
     // The publisher's node receives the event too, and rejects it too.
@@ -200,7 +204,7 @@ export const expectations: Record<EventName, Record<PlaceName, Cell>> = {
     stream: outcome(['aborted'], 'DELIVERY_UNKNOWN'),
     subscriber: outcome(['aborted'], 'ok', failure, ['message.dropped']),
     ...each(['idempotent request', 'request with a key'], movedOn),
-    ...each(['job', 'step', 'fallback step'], because('SHUT_DOWN', movedOn)),
+    ...each(unlockedJobs, because('SHUT_DOWN', movedOn)),
     tick: outcome(['aborted', 'done'], 'ok', unfinished),
     // A closing node waits up to 5 s for its keys and locks.
     ...each(['state.use', "lock's holder"], undisturbed),
@@ -240,7 +244,7 @@ export const expectations: Record<EventName, Record<PlaceName, Cell>> = {
       repeats: ['ok', 'ok'],
     },
     // `enqueue` only stores a job. The worker that takes it finds the key in use.
-    ...each(jobs, {
+    ...each(enqueued, {
       ...outcome(['done'], 'ok', deadLetter, deadLetter),
       repeats: ['JOB_FAILED', 'JOB_FAILED'],
     }),

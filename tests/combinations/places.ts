@@ -7,6 +7,7 @@ import { createAdapter } from '../../packages/adapters/src/socket-io.ts'
 import { keyedState } from '../../packages/messaging/src/state/index.ts'
 import {
   contract,
+  event,
   type JobContext,
   job,
   type MessageContext,
@@ -217,6 +218,49 @@ const underLock: Around = async (code, { signal }, node) => {
   }
 }
 
+/** An event and its two subscribers. `billing` has two attempts. */
+function ordersOf(payload: z.ZodType<string, string>, handlerTimeoutMs: number | undefined) {
+  const placed = event('orders.placed', { payload })
+  const terms = { on: placed, result: output, attempts: 2 }
+  const billing = contract('billing', { work: job({ ...terms, handlerTimeoutMs }) })
+  return { placed, billing, mail: contract('mail', { confirm: job(terms) }) }
+}
+
+/** The option `subscribers` of every node. */
+export function subscribersOf(timeoutMs: number | undefined) {
+  const { billing, mail } = ordersOf(z.string(), timeoutMs)
+  return [billing, mail]
+}
+
+/** The code is one subscriber. The other runs on `web`, and must handle each event once whatever the code does. */
+const eventSubscriber: Open = ({ scene, run, inputOf, timeoutMs }) => {
+  scene.onWorkers((node) => {
+    const work = (who: string, context: JobContext) => run(node, who, context)
+    node.implement(ordersOf(inputOf(node), timeoutMs).billing.implement({ work }, oneSlot))
+  })
+  const { web } = scene
+  const { placed, billing, mail } = ordersOf(inputOf(web), timeoutMs)
+  const unconfirmed: string[] = []
+  const confirm = (who: string) => {
+    scene.hasLostData ||= !unconfirmed.includes(who)
+    unconfirmed.splice(unconfirmed.indexOf(who), 1)
+    return null
+  }
+  web.implement(mail.implement({ confirm }))
+  let adasJob = ''
+  return {
+    async call(who, { headers, signal }) {
+      unconfirmed.push(who)
+      const jobs = await web.emit(placed, who, { headers })
+      const [work = '', confirmation = ''] = jobs.map(({ id }) => id)
+      if (who === 'ada') adasJob = work
+      await web.jobs.result(mail.confirm, confirmation)
+      return await web.jobs.result(billing.work, work, { signal })
+    },
+    cancel: () => web.jobs.stop(billing.work, adasJob),
+  }
+}
+
 /** A tick has no input, so each caller triggers a schedule of their own. */
 const tick: Open = ({ scene, run, timeoutMs }) => {
   let adasTick = ''
@@ -321,6 +365,7 @@ export const places = {
   job: jobs(() => (code) => code()),
   step: jobs(inStep),
   'fallback step': jobs(inFallback),
+  "event's subscriber": eventSubscriber,
   tick,
   "lock's holder": jobs(() => underLock),
   'Socket.IO': socketIo,

@@ -3,7 +3,7 @@ import { inspect } from 'node:util'
 import { z } from 'zod'
 import type { Node } from '../../packages/nodosum/src/index.ts'
 import { type Event, work } from './events.ts'
-import { type CallOptions, lockName, type Place, type Setup } from './places.ts'
+import { type CallOptions, lockName, type Place, type Setup, subscribersOf } from './places.ts'
 import { type Code, type Run, Scene, stock, tenant } from './scene.ts'
 
 export interface Played {
@@ -34,7 +34,7 @@ export async function play(
   event: Event,
 ): Promise<Played> {
   const scene = new Scene()
-  await scene.start(event.middleware?.(scene))
+  await scene.start({ ...event.middleware?.(scene), subscribers: subscribersOf(event.timeoutMs) })
   const { cluster } = scene
   const place = await deploy(scene, open, event)
   const call = (who: string, options: CallOptions = {}, by = who) => {

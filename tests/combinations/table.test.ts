@@ -27,7 +27,7 @@ describe('the expectations', () => {
 })
 
 const requests: PlaceName[] = ['request', 'idempotent request', 'request with a key']
-const jobs: PlaceName[] = ['job', 'step', 'fallback step', "lock's holder"]
+const jobs: PlaceName[] = ['job', 'step', 'fallback step', "lock's holder", "event's subscriber"]
 const errors: EventName[] = ['undeclared error', 'permanent error', 'rejecting middleware']
 
 /** The cells that each row of the manual's table describes. */
@@ -61,7 +61,10 @@ const cellsOfRows: Record<string, [EventName[], PlaceName[]]> = {
     [...requests, 'message', 'confirmed message', 'subscriber'],
   ],
   'Its node closes during a stream.': [['close'], ['stream']],
-  'Its node closes during a job.': [['close'], ['job', 'step', 'fallback step']],
+  'Its node closes during a job.': [
+    ['close'],
+    ['job', 'step', 'fallback step', "event's subscriber"],
+  ],
 }
 
 describe("the manual's table of how a handler ends", () => {

@@ -3,30 +3,45 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { postgresStore } from '@nodosum/store'
+import * as nodosum from 'nodosum'
 import { contract, createNode, type EnqueueOptions, job } from 'nodosum'
 import pg from 'pg'
 import { answerParent } from '../child.ts'
 import { dispatch, type OrderOf } from '../orders.ts'
 import { SharedJournal } from '../shared-journal.ts'
-import { type Fact, type Method, methodLimit, Task } from './records.ts'
+import {
+  type Ending,
+  type Fact,
+  jobOf,
+  type Method,
+  methodLimit,
+  type Subscriber,
+  subscribers,
+  Task,
+} from './records.ts'
 
 export interface JobSettings {
   readonly nodeId: string
   readonly secret: string
   readonly directory: string
   readonly database: pg.PoolConfig
+  /** The subscribers that this process runs. */
+  readonly runs: readonly Subscriber[]
 }
 
 export type JobOrder = OrderOf<typeof orders>
 
-const { nodeId, secret, directory, database } = JSON.parse(process.argv[2] ?? '{}') as JobSettings
+const { nodeId, secret, directory, database, runs } = JSON.parse(
+  process.argv[2] ?? '{}',
+) as JobSettings
 const hourMs = 3_600_000
 const journal = new SharedJournal<Fact>(join(directory, 'journal'))
 const pool = new pg.Pool({ ...database, application_name: nodeId })
 pool.on('error', () => undefined)
 pool.on('connect', (client) => client.on('error', () => undefined))
 
-const terms = { payload: Task, attempts: 100, redeliveryMinMs: 20, redeliveryMaxMs: 300 }
+const retries = { attempts: 100, redeliveryMinMs: 20, redeliveryMaxMs: 300 }
+const terms = { payload: Task, ...retries }
 const limited = { ...terms, groupConcurrencyMax: methodLimit }
 const imports = contract('imports', { page: job(limited), image: job(limited) })
 const payments = contract('payments', { payment: job(terms) })
@@ -37,6 +52,11 @@ const methods = {
   payment: payments.payment,
   mail: mails.mail,
 }
+
+/** A release without events declares the subscribers as plain jobs. */
+const placed = (nodosum as Partial<typeof nodosum>).event?.('orders.placed', { payload: Task })
+const contractOf = (subscriber: Subscriber) =>
+  contract(subscriber, { handle: placed ? job({ on: placed, ...retries }) : job(terms) })
 
 interface Context {
   readonly attempt: number
@@ -86,10 +106,14 @@ const node = await createNode({
   logLevel: 'silent',
   store: postgresStore(pool, { jobLeaseMs: 5_000 }),
   layers: { messaging: { drainNoticeMs: 50 } },
+  ...(placed && { subscribers: subscribers.map(contractOf) }),
   applications: [
     imports.implement({ page: run, image: run }, slots),
     payments.implement({ payment: awaitWebhook }, slots),
     mails.implement({ mail: run }, slots),
+    ...runs.map((name) =>
+      contractOf(name).implement({ handle: (task, context) => run(jobOf(task, name), context) }),
+    ),
   ],
 })
 
@@ -117,6 +141,23 @@ async function wake(name: string, id: string): Promise<boolean> {
   return await node.jobs.runNow(payments.payment, id)
 }
 
+async function emit(task: Task, ending: Ending): Promise<unknown> {
+  if (placed === undefined) throw new Error('this release has no events')
+  const { orderingKey } = task
+  if (ending === 'no transaction') return await node.emit(placed, task, { orderingKey })
+  const transaction = await pool.connect()
+  try {
+    await transaction.query('BEGIN')
+    await node.emit(placed, task, { orderingKey, transaction })
+    if (ending === 'stays open') return null
+    await transaction.query(ending)
+  } catch (error) {
+    transaction.release(true)
+    throw error
+  }
+  return transaction.release()
+}
+
 const orders = {
   async enqueue(call: { method: Method; task: Task; options?: EnqueueOptions }): Promise<string> {
     const { method, task, options } = call
@@ -126,6 +167,12 @@ const orders = {
     const { id } = await node.enqueue(methods[method], task, all)
     journal.append(nodeId, { event: 'accepted', method, task })
     return id
+  },
+  async emit({ task, ending }: { task: Task; ending: Ending }): Promise<void> {
+    await emit(task, ending)
+    if (ending === 'ROLLBACK' || ending === 'stays open') return
+    for (const method of subscribers)
+      journal.append(nodeId, { event: 'accepted', method, task: jobOf(task, method) })
   },
   async webhook(call: { name: string; id: string; inTransaction: boolean }): Promise<void> {
     const { name, id, inTransaction } = call

@@ -20,8 +20,23 @@ export type Task = z.infer<typeof Task>
 /** `page` and `image` belong to one application, and so share their groups. */
 export type Method = 'page' | 'image' | 'payment' | 'mail'
 
+export const subscribers = ['billing', 'search'] as const
+export type Subscriber = (typeof subscribers)[number]
+
+/** The job that an event becomes for one subscriber. `firstRun` applies only to `billing`. */
+export function jobOf({ name, orderingKey, firstRun }: Task, subscriber: Subscriber): Task {
+  return {
+    name: `${name} in ${subscriber}`,
+    orderingKey: orderingKey && `${orderingKey} in ${subscriber}`,
+    firstRun: subscriber === 'billing' ? firstRun : undefined,
+  }
+}
+
+/** How the transaction around an `emit` ends. */
+export type Ending = 'no transaction' | 'COMMIT' | 'ROLLBACK' | 'stays open'
+
 export type Fact =
-  | { readonly event: 'accepted'; readonly method: Method; readonly task: Task }
+  | { readonly event: 'accepted'; readonly method: Method | Subscriber; readonly task: Task }
   | {
       readonly event: 'started'
       readonly task: Task

@@ -37,6 +37,20 @@ export function contractsOf({ contract, message, request, streaming }: typeof no
   }
 }
 
+/** The payload of an event tells each subscriber what to do. */
+const Order = z.object({ billing: Job, search: Job })
+
+/** An event and its subscribers. A release without events declares the same methods as plain jobs. */
+export function eventsOf({ contract, event, job }: typeof nodosum) {
+  const placed = (event as typeof event | undefined)?.('orders.placed', { payload: Order })
+  const redeliveryMinMs = 20
+  const subscriber = () =>
+    placed ? job({ on: placed, redeliveryMinMs }) : job({ payload: Order, redeliveryMinMs })
+  const billing = contract('billing', { invoice: subscriber() })
+  const search = contract('search', { index: subscriber() })
+  return { placed, billing, search, option: placed && { subscribers: [billing, search] } }
+}
+
 /** One run of a handler. */
 export interface Run {
   readonly node: string
@@ -74,7 +88,7 @@ export class Journal {
   }
 
   /** The handlers of one process. After `isDead`, none of them finishes. */
-  implement(library: typeof nodosum, node: string, isDead: () => boolean) {
+  implement(library: typeof nodosum, node: string, isDead: () => boolean, hasSearch: boolean) {
     const process = Symbol(node)
     let busyUntilMs = 0
     const handle = async (job: Job, value?: unknown): Promise<number> => {
@@ -112,6 +126,14 @@ export class Journal {
         yield* items
       },
     }
-    return [shop.implement(handlers), vault.implement(handlers)]
+    const { billing, search } = eventsOf(library)
+    return [
+      shop.implement(handlers),
+      vault.implement(handlers),
+      billing.implement({ invoice: async (order) => void (await handle(order.billing)) }),
+      ...(hasSearch
+        ? [search.implement({ index: async (order) => void (await handle(order.search)) })]
+        : []),
+    ]
   }
 }

@@ -13,7 +13,7 @@ import pg from 'pg'
 import { freePort } from '../../../tools/test-support/src/free-ports.ts'
 import { issueCredentials } from '../../src/issue-credentials.ts'
 import { memberOptions } from '../../src/member-options.ts'
-import { Journal } from './application.ts'
+import { eventsOf, Journal } from './application.ts'
 import { fastForward, timeoutSignal, until } from './clock.ts'
 import { GuestProcess } from './guest-process.ts'
 import { Tasks } from './job-application.ts'
@@ -306,11 +306,15 @@ export class Cluster {
     this.#ports.set(name, port)
     const network = new NetworkSwitch()
     let process: Process | undefined
-    const applications = this.journal.implement(library.nodosum, name, () => !!process?.isDead)
+    // Only one node runs this subscriber. In a mixed cluster, that node starts and ends on the last release.
+    const hasSearch = name.startsWith(`node-${Math.min(3, this.#size)}`)
+    const isDead = () => !!process?.isDead
+    const applications = this.journal.implement(library.nodosum, name, isDead, hasSearch)
     const hasTreasury = this.setup.access === 'rules' && !hasSecret(this.setup)
     const options = {
       ...this.#optionsOf(name, port, hasTreasury ? [...commonRules, treasuryRule] : commonRules),
       ...this.#storeOption(library, network),
+      ...eventsOf(library.nodosum).option,
       applications: [
         ...applications,
         ...this.lists.implement(library),
@@ -372,6 +376,8 @@ const commonRules = [
   ),
   { application: 'tasks', from: ['node-*', 'database-client'] },
   { application: 'errands', from: ['node-*', 'database-client'] },
+  { application: 'billing', from: ['node-*'] },
+  { application: 'search', from: ['node-*'] },
   { application: 'vault', from: ['auditor-*'] },
   { application: 'secrets', from: ['auditor-*'] },
 ]

@@ -3,6 +3,7 @@
 import { accessGuarantees } from './access-guarantees.ts'
 import { callGuarantees } from './call-guarantees.ts'
 import { departureGuarantees } from './departure-guarantees.ts'
+import { eventGuarantees } from './event-guarantees.ts'
 import type { Guarantee } from './guarantee.ts'
 import { healthGuarantees } from './health-guarantees.ts'
 import { jobGuarantees } from './job-guarantees.ts'
@@ -23,6 +24,7 @@ export const guarantees = [
   ...accessGuarantees,
   ...jobGuarantees,
   ...startGuarantees,
+  ...eventGuarantees,
   ...healthGuarantees,
   ...stateGuarantees,
   ...rateLimitGuarantees,

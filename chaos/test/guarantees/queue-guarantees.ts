@@ -7,7 +7,7 @@ import { handlerSlots } from './cluster.ts'
 import { each } from './each.ts'
 import { type Guarantee, needsStore } from './guarantee.ts'
 import { codeOf } from './scene.ts'
-import { shop } from './shop.ts'
+import { placed, shop } from './shop.ts'
 
 const anyJob = () => nodosum.message({ payload: z.any(), guarantee: 'at-least-once' })
 /** A version of the app that had another method, and accepted more payloads. */
@@ -118,18 +118,26 @@ export const queueGuarantees = [
     },
   },
   {
-    name: 'an at-least-once message survives a crash of all nodes',
+    name: 'an at-least-once message and an event survive a crash of all nodes',
     rejection: needsStore,
     isDisruptive: true,
     async check(scene) {
       const { node, to, journal, cluster } = scene
       const id = scene.newId()
-      const unblock = journal.block(id, to)
+      const [billing, search] = [
+        { id: scene.newId(), gate: id },
+        { id: scene.newId(), gate: id },
+      ]
+      const unblocks = scene.processes.map((one) => journal.block(id, one.node.id))
       await node.send(shop.enqueue, { id, gate: id }, { to })
       await until('its handler runs', () => journal.runs(id).length > 0)
+      await node.emit(placed, { billing, search })
       await cluster.crashAndRestart('kept')
-      unblock()
+      for (const unblock of unblocks) unblock()
       await until('the message is handled', () => journal.finishedOn(id).includes(to))
+      await until('both subscribers have handled the event', () =>
+        [billing, search].every((job) => journal.finishedOn(job.id).length > 0),
+      )
     },
   },
 ] as const satisfies readonly Guarantee[]

@@ -42,8 +42,7 @@ async function cutOffInserts(site: Site, traffic: Traffic): Promise<string[]> {
       .enqueue(worker, 'mail', { name: names[index] as string }, index === 2 ? { attempts: 1 } : {})
       .catch(() => undefined),
   )
-  const waiting = "SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
-  await until(async () => (await site.server.pool.query(waiting)).rowCount === workers.length)
+  await site.cutOff(workers.length)
   await site.kill(victim)
   await traffic.during(site.crashDatabase(300))
   await Promise.all(enqueues)

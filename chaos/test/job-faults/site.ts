@@ -9,7 +9,14 @@ import { requirePrograms } from '../../../tools/test-support/src/system-programs
 import type { ChildOptions } from '../../src/child.ts'
 import type { JobOrder, JobSettings } from '../../src/job-faults/job-process.ts'
 import { outstanding } from '../../src/job-faults/judge.ts'
-import type { Fact, JobRecord, Method, StoredJob, Task } from '../../src/job-faults/records.ts'
+import type {
+  Fact,
+  JobRecord,
+  Method,
+  StoredJob,
+  Subscriber,
+  Task,
+} from '../../src/job-faults/records.ts'
 import { ProcessHarness } from '../../src/process-harness.ts'
 import { SharedJournal } from '../../src/shared-journal.ts'
 
@@ -18,6 +25,7 @@ const program = join(import.meta.dirname, '../../src/job-faults/job-process.ts')
 /**
  * A trigger records each insert and claim in the same commit. It also makes the insert of a job named `<cut-off…>`
  * wait for a standby that does not exist, so that the commit is written but its reply never leaves.
+ * Of an event named `<refused…>`, it refuses the second job.
  */
 const witness = `
   CREATE TABLE webhooks (name text PRIMARY KEY);
@@ -25,6 +33,8 @@ const witness = `
   CREATE FUNCTION witness() RETURNS trigger LANGUAGE plpgsql AS $$
   DECLARE task text := substring(encode(NEW.payload, 'escape') FROM '<[a-z0-9-]{5,}>');
   BEGIN
+    IF NEW.application IN ('billing', 'search') THEN task := task || ' in ' || NEW.application; END IF;
+    IF task LIKE '<refused% in search' THEN RAISE check_violation; END IF;
     INSERT INTO witnessed
       VALUES (NEW.id, task, NEW.running, CASE WHEN NEW.running THEN current_setting('application_name') END)
       ON CONFLICT (id) DO UPDATE SET holder = excluded.holder;
@@ -89,7 +99,7 @@ export class Site {
     const name = /<.*?>/.exec(problem)?.[0]
     if (name === undefined) return ''
     const { rows } = await this.server.pool.query(
-      `SELECT to_jsonb(job) - 'payload' - 'envelope' AS row FROM nodosum.messages AS job JOIN witnessed USING (id) WHERE name = $1`,
+      `SELECT to_jsonb(job) - 'payload' - 'envelope' AS row FROM nodosum.messages AS job JOIN witnessed USING (id) WHERE starts_with(name, $1)`,
       [name],
     )
     const lines = [...this.records, ...rows].map((one) => JSON.stringify(one))
@@ -102,11 +112,11 @@ export class Site {
     return `<${kind}-${++this.#count}>`
   }
 
-  async start(options?: ChildOptions): Promise<string> {
+  async start(options?: ChildOptions, runs: readonly Subscriber[] = []): Promise<string> {
     const nodeId = `worker-${++this.#count}`
     const { directory } = this.#harness
     const database = this.server.config
-    const settings: JobSettings = { nodeId, secret: this.#secret, directory, database }
+    const settings: JobSettings = { nodeId, secret: this.#secret, directory, database, runs }
     await this.#harness.start(nodeId, [settings], options)
     this.workers.add(nodeId)
     return nodeId
@@ -121,6 +131,12 @@ export class Site {
     this.workers.delete(worker)
     this.#journal.append(worker, { event: 'killed' })
     await this.#harness.get(worker).kill()
+  }
+
+  /** Waits until this many inserts of jobs named `<cut-off…>` have committed without a reply. */
+  async cutOff(count: number): Promise<void> {
+    const waiting = "SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
+    await until(async () => (await this.server.pool.query(waiting)).rowCount === count)
   }
 
   async crashDatabase(downMs: number): Promise<void> {
