@@ -495,6 +495,7 @@ requirements:
       - packages/quorum/test/empty-disks.test.ts
       - packages/quorum/test/same-version.test.ts
       - tests/locks/lock-conformance.test.ts
+      - tests/locks/several-locks.test.ts
       - packages/quorum/test/dead-holder.test.ts
       - tests/locks/synced-votes.test.ts
       - packages/quorum/test/locks.test.ts

@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { join } from 'node:path'
 import type { Node, NodeOptions } from 'nodosum'
 import { createTestCluster } from 'nodosum/testing'
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, expectTypeOf, it, onTestFinished } from 'vitest'
 import { createPostgresTables, postgresStore } from '../../packages/store/src/index.ts'
 import { onePostgres } from '../../tools/test-support/src/postgres-server.ts'
 import { settled } from '../../tools/test-support/src/settled.ts'
@@ -83,6 +83,62 @@ describe.each(Object.entries(backends))('on %s', { timeout: 28_000 }, (_name, op
     }
   })
 
+  it('callers that list the same names in any order take turns, and the token of each name grows', async () => {
+    const nodes = await start()
+    const lists = [
+      ['tea', 'cups'],
+      ['cups', 'tea', 'cups'],
+      ['pot', 'tea'],
+      ['cups', 'pot'],
+      ['pot'],
+    ]
+    const held = new Set<string>()
+    const latest = new Map<string, number>()
+    const take = async (node: Node, names: string[]) => {
+      await using lease = await node.lock(names)
+      expect(Object.keys(lease.tokens)).toEqual([...new Set(names)])
+      for (const [name, token] of Object.entries(lease.tokens)) {
+        expect(held).not.toContain(name)
+        expect(token).toBeGreaterThan(latest.get(name) ?? 0)
+        held.add(name)
+        latest.set(name, token)
+      }
+      await node.register('work').get()
+      for (const name of names) held.delete(name)
+    }
+    await Promise.all(nodes.flatMap((node) => lists.map((names) => take(node, names))))
+  })
+
+  it('a call for several locks keeps none if one is busy, or if it is cancelled while it waits', async () => {
+    const [a, b] = await start()
+    const tea = await b.lock('tea')
+    expect(await a.tryLock(['tea', 'cups'])).toBeNull()
+    expect(a.metrics().quorum?.held).toEqual([])
+    const cancel = new AbortController()
+    const waiting = a.lock(['tea', 'cups'], { signal: cancel.signal })
+    await until(() => a.metrics().quorum?.held.length === 1)
+    cancel.abort()
+    await expect(waiting).rejects.toMatchObject({ code: 'ERR_NODOSUM_CANCELLED' })
+    await tea.release()
+    await using both = await b.tryLock(['tea', 'cups'])
+    expect(both).not.toBeNull()
+    expect(both).not.toHaveProperty('token')
+    expectTypeOf(both as NonNullable<typeof both>).not.toHaveProperty('token')
+    expectTypeOf(both?.tokens).toEqualTypeOf<Readonly<Record<'tea' | 'cups', number>> | undefined>()
+  })
+
+  it('a caller that waits for its last lock delays no drain, and close frees its other locks', async () => {
+    const [a, b] = await start()
+    await using _tea = await b.lock('tea')
+    const waiting = a.lock(['tea', 'cups']).catch((error: unknown) => error)
+    await until(() => a.metrics().quorum?.held.length === 1)
+    expect(await a.drain({ deadlineMs: 20_000 })).toMatchObject({ complete: true })
+    await a.close()
+    expect(await waiting).toMatchObject({ code: 'ERR_NODOSUM_SHUT_DOWN' })
+    await using cups = await b.tryLock('cups')
+    expect(cups).not.toBeNull()
+  })
+
   it('a register has one winner per version, and never repeats a version after an unset', async () => {
     const nodes = await start()
     const results = await Promise.all(
@@ -116,7 +172,9 @@ describe.each(Object.entries(backends))('on %s', { timeout: 28_000 }, (_name, op
     const leading = Promise.withResolvers<AbortSignal>()
     a.singleton('import', ({ signal }) => leading.resolve(signal))
     const [leader, { signal, token }] = await Promise.all([leading.promise, a.lock('invoices')])
+    const several = await a.lock(['tea', 'cups'])
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 510)
+    expect(several.signal.aborted).toBe(true)
     expect(leader.aborted).toBe(true)
     expect(() => signal.throwIfAborted()).toThrow('lock invoices was lost')
     await using next = await b.lock('invoices')

@@ -54,6 +54,20 @@ it('leaves no row of a released lock, a dead holder or an unset register', async
   expect(rows).toEqual([])
 })
 
+it('a client takes several locks, and their check fails if any one has passed on', async () => {
+  const { owner, pool, start } = await setUp({ leaseMs: 600_000 })
+  const client = await start({ client: true })
+  await using lease = await client.lock(['tea', 'cups'])
+  {
+    using transaction = await begin(pool)
+    await lease.check(transaction)
+    await transaction.query('COMMIT')
+  }
+  await owner.query(`DELETE FROM nodosum.locks WHERE name = 'tea'`)
+  using transaction = await begin(pool)
+  await expect(lease.check(transaction)).rejects.toMatchObject({ code: 'ERR_NODOSUM_LOCK_LOST' })
+})
+
 it('gives up its locks while its own list revokes it', async () => {
   const { start } = await setUp({ leaseMs: 3_000 })
   const node = await start()

@@ -1,6 +1,6 @@
 /** Health names a lock that a job's attempt still holds after its timeout, and no other lock whose signal has aborted. */
 import { once } from 'node:events'
-import { contract, job, type Lease, type Node, request } from 'nodosum'
+import { contract, job, type Lease, type LeaseSet, type Node, request } from 'nodosum'
 import { createTestCluster } from 'nodosum/testing'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { z } from 'zod'
@@ -10,7 +10,7 @@ const crm = contract('crm', {
   read: request({ input: z.string(), output: z.void() }),
 })
 const never = () => new Promise<never>(() => {})
-type Take = (node: Node, name: string, signal: AbortSignal) => Promise<Lease | null>
+type Take = (node: Node, name: string, signal: AbortSignal) => Promise<Lease | LeaseSet | null>
 const lock: Take = (node, name, signal) => node.lock(name, { signal })
 
 describe.each([
@@ -27,7 +27,7 @@ describe.each([
       options,
     })
     onTestFinished(() => cluster.close())
-    const [node, leases] = [cluster.node('a'), [] as (Lease | null)[]]
+    const [node, leases] = [cluster.node('a'), [] as (Lease | LeaseSet | null)[]]
     const hang = async (name: string, { signal }: { signal: AbortSignal }) => {
       leases.push(await take(node, name, signal))
       await never()
@@ -50,6 +50,7 @@ describe.each([
 
   it.each<[string, Take]>([
     ['lock', lock],
+    ['lock with a list', (node, name, signal) => node.lock([name], { signal })],
     ['tryLock', (node, name, signal) => node.tryLock(name, { signal })],
     [
       'a combined signal',

@@ -1,5 +1,5 @@
 /** The guarantees of locks, singletons and registers, on voters and on PostgreSQL. */
-import { adminHandler, type Lease, type SingletonContext } from 'nodosum'
+import { adminHandler, type Lease, type LeaseSet, type SingletonContext } from 'nodosum'
 import { expect } from 'vitest'
 import { delay, until } from './clock.ts'
 import { leaseMs, lockEventually } from './cluster.ts'
@@ -18,6 +18,29 @@ export const lockGuarantees = [
         expectSuccessor(leases, lease)
         leases.push(lease)
         // The work under the lock, during which a second holder would show.
+        await delay(10)
+      })
+    },
+  },
+  {
+    name: 'callers that list several locks in opposite orders take turns, and each fencing token grows',
+    // The last release takes one name.
+    appliesTo: ({ history }) => history !== 'mixed releases',
+    async check(scene) {
+      const names = [scene.newId(), scene.newId()]
+      const sets: LeaseSet[] = []
+      await each(scene.processes, async (caller, index) => {
+        const listed = index % 2 === 0 ? names : names.toReversed()
+        await using set = await scene.attemptFrom(caller, caller.node.lock(listed))
+        if (set === undefined) return
+        for (const name of names) {
+          const leaseOf = ({ signal, tokens }: LeaseSet) => ({
+            signal,
+            token: Number(tokens[name]),
+          })
+          expectSuccessor(sets.map(leaseOf), leaseOf(set))
+        }
+        sets.push(set)
         await delay(10)
       })
     },
@@ -121,7 +144,9 @@ export const lockGuarantees = [
   },
 ] as const satisfies readonly Guarantee[]
 
-function expectSuccessor(earlier: readonly Lease[], lease: Lease): void {
+type Turn = Pick<Lease, 'signal' | 'token'>
+
+function expectSuccessor(earlier: readonly Turn[], lease: Turn): void {
   expect(earlier.filter(({ signal }) => !signal.aborted).length, 'other holders').toBe(0)
   for (const { token } of earlier) expect(lease.token, 'fencing token').toBeGreaterThan(token)
 }

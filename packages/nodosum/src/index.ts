@@ -129,6 +129,7 @@ export type { Health, Probe, ProbeCheck, StartingHealth } from '@nodosum/observa
 export type {
   Committed,
   Lease,
+  LeaseSet,
   LockSnapshot as HeldLock,
   QuorumSnapshot,
   Register,

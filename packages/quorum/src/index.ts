@@ -15,6 +15,7 @@ export type { Changed } from './backends/backend.ts'
 export type { Change } from './core/attempt.ts'
 export type { PaxosRequest, PaxosResponse, Vote } from './core/voter.ts'
 export type { Lease } from './locks/lease.ts'
+export type { LeaseSet } from './locks/lease-set.ts'
 export type { HeldLock } from './locks/lock-service.ts'
 export {
   Locks,

@@ -12,6 +12,7 @@ import type { BackendProbe } from './backends/backend.ts'
 import type { BackendGuard } from './backends/backend-guard.ts'
 import type { StoreBackend } from './backends/store-backend.ts'
 import type { Lease } from './locks/lease.ts'
+import { type LeaseSet, leaseSetOf } from './locks/lease-set.ts'
 import type { LockActivity, LockService } from './locks/lock-service.ts'
 import { Singleton, type SingletonContext, type SingletonDependencies } from './locks/singleton.ts'
 import type { QuorumOptions } from './options.ts'
@@ -69,6 +70,7 @@ interface QuorumDependencies extends SingletonDependencies {
 }
 
 const nameLengthMax = 128
+const namesMax = 1_000
 
 /** The locks, singletons, registers and atomic broadcasts of one node. Created by `openQuorum`. */
 export class Quorum {
@@ -83,20 +85,39 @@ export class Quorum {
     this.#dependencies = dependencies
   }
 
-  /** Waits for a lock and acquires it. @throws `NO_QUORUM`, `CANCELLED`, `SHUT_DOWN`, `CONFIG_INVALID` */
-  async lock(
-    name: string,
+  /** Waits for several locks, and acquires all or none. Such calls cannot deadlock each other. */
+  lock<Name extends string>(
+    names: readonly Name[],
     options?: { readonly signal?: AbortSignal | undefined },
-  ): Promise<Lease> {
+  ): Promise<LeaseSet<Name>>
+  /** Waits for a lock and acquires it. @throws `NO_QUORUM`, `CANCELLED`, `SHUT_DOWN`, `CONFIG_INVALID` */
+  lock(name: string, options?: { readonly signal?: AbortSignal | undefined }): Promise<Lease>
+  async lock(
+    name: string | readonly string[],
+    options?: { readonly signal?: AbortSignal | undefined },
+  ): Promise<Lease | LeaseSet | null> {
+    if (Array.isArray(name))
+      return await this.#lockAll('node.lock(names)', name, options?.signal, 'wait')
     const { locks } = this.#dependencies
     return await locks.acquire(parseName('node.lock(name)', name), options?.signal)
   }
 
+  /** Like `lock`, but resolves with null, and keeps none, if another caller holds one of the locks. */
+  tryLock<Name extends string>(
+    names: readonly Name[],
+    options?: { readonly signal?: AbortSignal | undefined },
+  ): Promise<LeaseSet<Name> | null>
   /** Like `lock`, but resolves with null if another caller holds the lock. */
-  async tryLock(
+  tryLock(
     name: string,
     options?: { readonly signal?: AbortSignal | undefined },
-  ): Promise<Lease | null> {
+  ): Promise<Lease | null>
+  async tryLock(
+    name: string | readonly string[],
+    options?: { readonly signal?: AbortSignal | undefined },
+  ): Promise<Lease | LeaseSet | null> {
+    if (Array.isArray(name))
+      return await this.#lockAll('node.tryLock(names)', name, options?.signal, 'give up')
     const { locks } = this.#dependencies
     return await locks.tryAcquire(parseName('node.tryLock(name)', name), options?.signal)
   }
@@ -367,6 +388,17 @@ export class Quorum {
     return (this.#store ?? this.#dependencies.voting?.registers)?.pending ?? 0
   }
 
+  async #lockAll(
+    call: string,
+    names: readonly string[],
+    signal: AbortSignal | undefined,
+    ifBusy: 'wait' | 'give up',
+  ): Promise<LeaseSet | null> {
+    const lockNames = parseNames(call, names)
+    const leases = await this.#dependencies.locks.acquireAll(lockNames.values(), signal, ifBusy)
+    return leases && leaseSetOf(leases, lockNames)
+  }
+
   async #stop(singleton: Singleton): Promise<void> {
     await singleton.stop()
     this.#singletons.delete(singleton)
@@ -384,6 +416,14 @@ export class Quorum {
     const message = 'atomic broadcasts need the option atomic of openQuorum'
     throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
   }
+}
+
+/** Maps each distinct name to its lock. An empty list is refused, because its lease would protect nothing. */
+function parseNames(call: string, names: readonly string[]): Map<string, string> {
+  const parsed = new Map(Array.from(names, (name) => [name, parseName(call, name)]))
+  if (parsed.size > 0 && parsed.size <= namesMax) return parsed
+  const message = `${call} takes 1 to ${namesMax} different names, not ${parsed.size}`
+  throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
 }
 
 function parseName(call: string, name: unknown): string {

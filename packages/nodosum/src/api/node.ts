@@ -25,7 +25,14 @@ import type {
 } from '@nodosum/messaging'
 import type { KeyedState, LocalState } from '@nodosum/messaging/state'
 import type { Health, Probe } from '@nodosum/observability/health'
-import type { Committed, Lease, Register, SingletonContext, SingletonHandle } from '@nodosum/quorum'
+import type {
+  Committed,
+  Lease,
+  LeaseSet,
+  Register,
+  SingletonContext,
+  SingletonHandle,
+} from '@nodosum/quorum'
 import type { Bans, GossipKeys, IdentityOptions } from '@nodosum/security'
 import type { Member, MemberChange } from '../base/member.ts'
 import type { NodeOptions } from '../config/node-options.ts'
@@ -210,12 +217,26 @@ export interface Node extends TypedCalls, TopicCalls, EnqueueCalls {
   /** Lists, triggers, pauses and resumes the schedules of the cluster. */
   readonly schedules: Schedules
   /**
+   * Acquires 1 to 1,000 locks, all or none. Such calls cannot deadlock each other, in whichever order they list the names.
+   *
+   * @throws `CONFIG_INVALID` for an empty or longer list; the errors of a single lock
+   */
+  lock<Name extends string>(
+    names: readonly Name[],
+    options?: { readonly signal?: AbortSignal | undefined },
+  ): Promise<LeaseSet<Name>>
+  /**
    * Acquires a distributed lock, which at most one node holds, even during a partition. It is not reentrant.
    * In production, locks, singletons and registers require `postgresStore` or `voters`.
    *
    * @throws `NO_QUORUM` if the database or the voters are unavailable; `LIMIT_PENDING`; `CANCELLED`; `SHUT_DOWN`
    */
   lock(name: string, options?: { readonly signal?: AbortSignal | undefined }): Promise<Lease>
+  /** Like `lock`, but resolves with null, and keeps none, if another caller holds one of the locks. */
+  tryLock<Name extends string>(
+    names: readonly Name[],
+    options?: { readonly signal?: AbortSignal | undefined },
+  ): Promise<LeaseSet<Name> | null>
   /** Like `lock`, but resolves with null instead of waiting if another caller holds the lock. */
   tryLock(
     name: string,

@@ -25,6 +25,7 @@ import type { Health, Probe, Probes } from '@nodosum/observability/health'
 import type {
   Committed,
   Lease,
+  LeaseSet,
   Quorum,
   Register,
   SingletonContext,
@@ -58,6 +59,8 @@ const drainOptions: CallOptions = new Map([
   ['server', { takes: serverForms, accepts: isServer }],
 ])
 const signalOptions: CallOptions = new Map([['signal', callSignal]])
+
+type LockOptions = Parameters<Node['lock']>[1]
 
 /** A node that has joined its cluster. It validates arguments and delegates to the layers. */
 export class RunningNode implements Node {
@@ -301,14 +304,24 @@ export class RunningNode implements Node {
     return this.#layers.jobs.guardedDeadLetters
   }
 
-  async lock(name: string, options?: { signal?: AbortSignal | undefined }): Promise<Lease> {
+  lock<Name extends string>(names: readonly Name[], options?: LockOptions): Promise<LeaseSet<Name>>
+  lock(name: string, options?: LockOptions): Promise<Lease>
+  async lock(name: string | readonly string[], options?: LockOptions): Promise<Lease | LeaseSet> {
     checkCallOptions('node.lock(name, options)', options, signalOptions)
-    return await this.#quorum('node.lock(name)').lock(name, options)
+    return await this.#quorum('node.lock(name)').lock(name as string, options)
   }
 
-  async tryLock(...[name, options]: Parameters<Node['tryLock']>): Promise<Lease | null> {
+  tryLock<Name extends string>(
+    names: readonly Name[],
+    options?: LockOptions,
+  ): Promise<LeaseSet<Name> | null>
+  tryLock(name: string, options?: LockOptions): Promise<Lease | null>
+  async tryLock(
+    name: string | readonly string[],
+    options?: LockOptions,
+  ): Promise<Lease | LeaseSet | null> {
     checkCallOptions('node.tryLock(name, options)', options, signalOptions)
-    return await this.#quorum('node.tryLock(name)').tryLock(name, options)
+    return await this.#quorum('node.tryLock(name)').tryLock(name as string, options)
   }
 
   singleton(name: string, run: (context: SingletonContext) => unknown): SingletonHandle {

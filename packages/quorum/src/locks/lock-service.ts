@@ -1,8 +1,9 @@
 import { type AbortSignal, type HealthProblem, NodosumError } from '@nodosum/kernel'
 import type { TableSizes } from '@nodosum/kernel/internal'
-import { within } from '@nodosum/kernel/internal'
+import { newAbortController, within } from '@nodosum/kernel/internal'
 import type { LockHint } from '../core/hints.ts'
 import type { HeldLease, Lease } from './lease.ts'
+import { releaseEach } from './lease-set.ts'
 import { inviteNext, LockQueue, type LockQueueDependencies, type Waiter } from './lock-queue.ts'
 import { stuckLockProblems } from './stuck-locks.ts'
 
@@ -34,6 +35,8 @@ interface LockServiceDependencies extends Omit<LockQueueDependencies, 'newClaim'
 export class LockService {
   readonly #dependencies: LockQueueDependencies
   readonly #queues = new Map<string, LockQueue>()
+  /** The leases of callers that still need further locks. A shutdown treats these callers as waiters, not as holders. */
+  readonly #partial = new Set<Lease>()
   #waiting = 0
   #claims = 0
   #isDraining = false
@@ -53,7 +56,7 @@ export class LockService {
   }
 
   get isBusy(): boolean {
-    return [...this.#queues.values()].some(({ lease }) => lease !== null)
+    return [...this.#queues.values()].some((queue) => this.#hasHolder(queue))
   }
 
   held(): readonly HeldLock[] {
@@ -102,6 +105,45 @@ export class LockService {
     // The last poll of other waiters may be outdated.
     this.released(name)
     return this.#enqueue(name, signal, (stopWaiting) => stopWaiting())
+  }
+
+  /**
+   * Acquires all the locks or none. Every node takes them in the same order, so two such calls cannot wait for each
+   * other, and a caller keeps what it has while it waits, so callers of single locks cannot starve it.
+   */
+  async acquireAll(
+    names: Iterable<string>,
+    signal: AbortSignal | undefined,
+    ifBusy: 'wait' | 'give up',
+  ): Promise<Lease[] | null> {
+    const sorted = [...new Set(names)].sort()
+    for (;;) {
+      const leases: Lease[] = []
+      const loss = newAbortController()
+      const onLost = (): void => loss.abort()
+      try {
+        for (const name of sorted) {
+          const lease = await (ifBusy === 'wait'
+            ? this.#enqueue(name, signal, undefined, loss.signal)
+            : this.tryAcquire(name, signal))
+          if (lease === null) break
+          leases.push(lease)
+          this.#partial.add(lease)
+          lease.signal.addEventListener('abort', onLost, { once: true })
+          if (lease.signal.aborted) onLost()
+          if (loss.signal.aborted) break
+        }
+        // Reading the signals notices a lease that has expired during a pause.
+        if (leases.some((lease) => lease.signal.aborted)) continue
+        if (leases.length < sorted.length) return null
+        for (const lease of leases) this.#partial.delete(lease)
+        return leases
+      } finally {
+        for (const lease of leases) lease.signal.removeEventListener('abort', onLost)
+        const unused = leases.filter((lease) => this.#partial.delete(lease))
+        if (unused.length > 0) await releaseEach(unused)
+      }
+    }
   }
 
   /** Reports that a lock may be free. */
@@ -159,7 +201,7 @@ export class LockService {
   }
 
   async releaseAll(): Promise<void> {
-    await Promise.all(this.#leases().map((lease) => lease.release()))
+    await releaseEach(this.#leases())
   }
 
   /** Rejects all waiting and future callers. */
@@ -169,6 +211,7 @@ export class LockService {
       for (const waiter of queue.waiters) waiter.reject(nodeClosed(name))
       queue.wake()
     }
+    void releaseEach([...this.#partial])
   }
 
   /** Aborts the holders' signals and waits for their releases. A lock that is still in use then expires. */
@@ -184,21 +227,25 @@ export class LockService {
   abortHolders(waitMs: number, closeByMs: number): Promise<void> {
     this.#closeByMs = closeByMs
     return this.#abort(
-      [...this.#queues.values()].filter(({ lease }) => lease !== null),
+      [...this.#queues.values()].filter((queue) => this.#hasHolder(queue)),
       waitMs,
     )
   }
 
   async #abort(queues: readonly LockQueue[], waitMs: number): Promise<void> {
-    for (const lease of this.#leases()) lease.abort(`lock ${lease.name}: this node is closing`)
+    for (const { lease } of queues) {
+      if (lease?.isHeld === true) lease.abort(`lock ${lease.name}: this node is closing`)
+    }
     if (waitMs <= 0 || queues.length === 0) return
     await within(this.#dependencies.scheduler, waitMs, Promise.all(queues.map(({ idle }) => idle)))
   }
 
+  /** @param giveUp resolves the call with null when it aborts */
   #enqueue(
     name: string,
     signal: AbortSignal | undefined,
     onBusy: ((stopWaiting: () => void) => void) | undefined,
+    giveUp?: AbortSignal,
   ): Promise<Lease | null> {
     return new Promise((resolve, reject) => {
       this.#admit(name, signal)
@@ -206,9 +253,11 @@ export class LockService {
       const leave = (): void => {
         if (queue.waiters.delete(waiter)) this.#waiting -= 1
         signal?.removeEventListener('abort', cancel)
+        giveUp?.removeEventListener('abort', cancel)
         if (queue.waiters.size === 0) queue.wake()
       }
-      const cancel = (): void => waiter.reject(lockCancelled(name, signal))
+      const cancel = (): void =>
+        giveUp?.aborted === true ? settle(null) : waiter.reject(lockCancelled(name, signal))
       const settle = (lease: HeldLease | null): void => {
         leave()
         if (this.#isDraining) lease?.requestStop()
@@ -225,6 +274,7 @@ export class LockService {
         onBusy: onBusy && (() => onBusy(() => settle(null))),
       }
       signal?.addEventListener('abort', cancel, { once: true })
+      giveUp?.addEventListener('abort', cancel, { once: true })
       this.#waiting += 1
       this.#queues.set(name, queue)
       queue.add(waiter)
@@ -240,6 +290,10 @@ export class LockService {
     if (this.#waiting < 2 * pendingMax && !this.#queues.has(name)) return
     const message = `lock ${name}: too many callers are waiting for locks (layers.quorum.pendingMax is ${pendingMax})`
     throw new NodosumError('ERR_NODOSUM_LIMIT_PENDING', message)
+  }
+
+  #hasHolder({ lease }: LockQueue): boolean {
+    return lease !== null && !this.#partial.has(lease)
   }
 
   #leases(): HeldLease[] {

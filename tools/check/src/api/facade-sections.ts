@@ -123,6 +123,7 @@ export const facadeSections: readonly Section[] = [
     has: [
       'Node.lock',
       'Lease',
+      'LeaseSet',
       'Node.singleton',
       'SingletonHandle',
       'SingletonContext',
