@@ -1,6 +1,6 @@
 // @module-tag ci
 import { once } from 'node:events'
-import { connect } from 'node:net'
+import { type AddressInfo, connect, createServer } from 'node:net'
 import { hostname } from 'node:os'
 import {
   contract,
@@ -77,7 +77,6 @@ it('a client with the options of a server calls members, and is none itself', as
   expect(client.members()[0]?.process).toEqual({ host: hostname(), pid: process.pid })
   expect((await owner.query('SELECT FROM nodosum.nodes')).rowCount).toBe(2)
   await expect(once(connect(client.address), 'connect')).rejects.toThrow('ECONNREFUSED')
-  await expect(client.subscribe(news.said, {})).rejects.toMatchObject(code('CONFIG_INVALID'))
   expect(() => client.removeMember('b')).toThrow('a client cannot remove')
 })
 
@@ -107,7 +106,6 @@ it('without a server, a client enqueues and locks, fails other calls clearly, an
     () => client.request(shop.who, null),
     () => client.send(shop.tell, 1, { to: 'a' }),
     () => client.broadcast(shop.tell, 1),
-    () => client.publish(news.said, {}, 1),
     () => client.schedules.list(),
   ]
   for (const call of calls) await expect(call()).rejects.toThrow('this client reaches no member')
@@ -121,6 +119,47 @@ it('without a server, a client enqueues and locks, fails other calls clearly, an
   await start('b')
   await expect.poll(() => client.request(shop.who, null), eventually).toBe('b')
   expect(handled).toEqual(['a 1'])
+})
+
+it('a publish of a client succeeds while no server runs, and reaches one that has just started', async () => {
+  const { start } = await setUp()
+  const client = await start('script', { client: true })
+  await client.publish(news.said, {}, 1)
+  const a = await start('a')
+  const received: number[] = []
+  await a.subscribe(news.said, {}, (number) => received.push(number))
+  await client.publish(news.said, {}, 2)
+  expect(received).toEqual([2])
+  await a.close()
+  await client.publish(news.said, {}, 3)
+})
+
+it('a publish of a client fails while a server may run unseen', async () => {
+  const { start, owner } = await setUp({ cluster: 'unseen' })
+  const client = await start('script', { client: true })
+  const publish = () => client.publish(news.said, {}, 1)
+  // What a paused server leaves: an old row, and an open port.
+  const paused = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1')
+  onTestFinished(() => void paused.close())
+  await once(paused, 'listening')
+  await owner.query(
+    `INSERT INTO nodosum.nodes (cluster, boot_id, node_id, hosts, port, key_ids, member, renewed)
+      VALUES ('unseen', 'boot', 'a', '127.0.0.1', $1, 'key', true, now() - interval '1 hour')`,
+    [(paused.address() as AddressInfo).port],
+  )
+  await expect(publish()).rejects.toMatchObject(code('NOT_CONNECTED'))
+  await once(paused.close(), 'close')
+  await publish()
+
+  const alone = await start('alone', { join: { alone: true } })
+  const rows = async () => (await owner.query('SELECT FROM nodosum.nodes WHERE port = 0')).rowCount
+  await expect.poll(rows, eventually).toBe(1)
+  await expect(publish()).rejects.toMatchObject(code('NOT_CONNECTED'))
+  await alone.close()
+  await publish()
+
+  await owner.query('DROP TABLE nodosum.nodes')
+  await expect(publish()).rejects.toMatchObject(code('NOT_CONNECTED'))
 })
 
 it('the handler of a killed client is aborted after retentionMs', async () => {

@@ -88,3 +88,36 @@ test('a server that appeared during a synchronous step gets the messages in orde
   await Promise.all(calls)
   expect(received).toEqual(range(20))
 })
+
+test('a client gets gaps instead of messages, and the server gets only messages', async () => {
+  const { server, join } = await setUp()
+  const client = await join({ client: true })
+  const [onServer, onClient]: [unknown[], unknown[]] = [[], []]
+  const listen = (node: typeof client, events: unknown[]) =>
+    node.subscribe(chat.said, {}, (n) => events.push(n), { onGap: (gap) => events.push(gap) })
+  await listen(server, onServer)
+  await listen(client, onClient)
+  let reloads = 0
+  await client.subscribe(chat.said, {}, () => {}, { onGap: () => new Promise(() => reloads++) })
+  const iterator = await client.subscribe(chat.said, {})
+  await client.publish(chat.said, room, 1)
+  await server.publish(chat.said, room, 2)
+
+  await expect(iterator.next()).rejects.toMatchObject(code('TOPIC_GAP'))
+  await expect((await client.subscribe(chat.said, {})).next()).rejects.toThrow(
+    'a client receives no',
+  )
+  expect(onClient).toEqual(Array(2).fill({ reason: 'client', nodes: [client.id] }))
+  expect(reloads).toBe(1)
+  expect(onServer).toEqual([1, 2])
+  await expect(client.subscribe(chat.said, {}, () => {})).rejects.toMatchObject(
+    code('CONFIG_INVALID'),
+  )
+})
+
+test('without a table of nodes, a publish fails if no server responds', async () => {
+  const { server, join } = await setUp()
+  await server.close()
+  const client = await join({ client: true })
+  await expect(client.publish(chat.said, room, 1)).rejects.toMatchObject(code('NOT_CONNECTED'))
+})

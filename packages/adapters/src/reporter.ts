@@ -16,6 +16,7 @@ export class Reporter {
   readonly #recent = new Map<string, (() => unknown) | null>()
   /** The errors with which `outgoingMiddleware` has refused a call. */
   readonly #refusals = new WeakSet<object>()
+  #hasWarnedOfClient = false
 
   constructor(library: string, listeners: Listeners) {
     this.#library = library
@@ -70,6 +71,9 @@ export class Reporter {
   }
 
   #warnOfGap({ reason, nodes }: Gap): void {
+    // A client node has a gap every second.
+    if (this.#hasWarnedOfClient) return
+    this.#hasWarnedOfClient = reason === 'client'
     this.#warn(
       `clients may have missed events (${reason}: ${nodes.join(', ')}); handle this with onGap`,
     )

@@ -186,6 +186,20 @@ describe('one module for all kinds of process', () => {
     expect(client.application('mail').nodes()).toEqual([worker.id])
   })
 
+  it('calls onGap on a client', async () => {
+    const gap = Promise.withResolvers<unknown>()
+    class Cache {
+      evict() {}
+      clear(value: unknown) {
+        gap.resolve(value)
+      }
+    }
+    Subscribe(mail.sent, { onGap: 'clear' })(...method(Cache, 'evict'))
+    const imports = [NodosumModule.forRoot({ ...realNode(), client: true })]
+    await start(Test.createTestingModule({ imports, providers: [Cache] }))
+    expect(await gap.promise).toMatchObject({ reason: 'client' })
+  })
+
   it.each([
     [{ processors: false }, 0, ['report']],
     [{ schedules: false }, 1, []],

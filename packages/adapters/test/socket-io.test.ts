@@ -9,7 +9,15 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { contract, createNode, type Gap, type Node, topic } from 'nodosum'
+import {
+  contract,
+  createNode,
+  type Gap,
+  generateSecret,
+  type Node,
+  type NodeOptions,
+  topic,
+} from 'nodosum'
 import { createTestCluster, type TestCluster, type TestNodeOptions } from 'nodosum/testing'
 import { Server, type Socket } from 'socket.io'
 import { io as openClient } from 'socket.io-client'
@@ -669,4 +677,25 @@ describe('failures', () => {
       'connectionStateRecovery is not supported',
     )
   })
+})
+
+it('on a client node, an adapter emits, and fails the calls that need replies', async () => {
+  const open = async (options: Partial<NodeOptions>) => {
+    const node = await createNode({ ...shared, ...options })
+    onTestFinished(() => node.close())
+    return listen(node)
+  }
+  const shared = {
+    cluster: 'script',
+    secret: generateSecret(),
+    listen: { host: '127.0.0.1', port: 0 },
+    logLevel: 'silent',
+  } as const
+  const server = await open({ join: { alone: true } })
+  const seeds = [`127.0.0.1:${server.node.address.port}`]
+  const script = await open({ client: true, discovery: { seeds } })
+  const received = new Promise((resolve) => server.io.on('news', resolve))
+  script.io.serverSideEmit('news', 1)
+  expect(await received).toBe(1)
+  await expect(script.io.fetchSockets()).rejects.toThrow('receives no Socket.IO replies')
 })

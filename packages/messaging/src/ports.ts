@@ -224,6 +224,8 @@ export interface Directory {
         readonly hasJustResumed?: boolean
         /** Resolves when the list has been read again, or `problem` is set. */
         refresh?(): Promise<void>
+        /** Whether it has a `problem` because no member runs. If one may have started, the list becomes stale. */
+        isClusterDown(): Promise<boolean>
       }
     | undefined
   /** Whether this node has yet to learn who the members are. */

@@ -1,6 +1,7 @@
 import { Logger, type Type } from '@nestjs/common'
 import { type ContextId, ContextIdFactory, ModuleRef, type ModulesContainer } from '@nestjs/core'
 import type { Implementation, Node } from 'nodosum'
+import { isClient } from '../is-client.ts'
 import { type Declarations, declarationsOf, invalid, type Property } from './decorators.ts'
 import { refuseIdleGuard } from './idle-guards.ts'
 
@@ -22,14 +23,13 @@ export async function attachHandlers(
 ): Promise<void> {
   const providers = [...decoratedProviders(modules)]
   const implementations = providers.flatMap(implementationsOf)
-  // A client is not among the members. It ignores the other handlers by itself.
-  const isMember = (): boolean => node.members().some(({ nodeId }) => nodeId === node.id)
   // Subscriptions come first, so that they receive what the first jobs publish.
   await Promise.all(
     providers.flatMap(({ methods, handler }) =>
       methods
         .filter((each) => each.kind === 'subscribe')
-        .filter(isMember)
+        // A client calls only `onGap`. It ignores the other handlers by itself.
+        .filter(({ onGap }) => onGap !== undefined || !isClient(node))
         .map(({ topic, key, property, onGap }) =>
           node.subscribe(topic, key, handler(property), {
             onGap: onGap === undefined ? undefined : handler(onGap),

@@ -1,4 +1,5 @@
 import { type Node, NodosumError } from 'nodosum'
+import { isClient } from '../is-client.ts'
 import type { Reporter } from '../reporter.ts'
 import { type TravelsAlone, travelsAloneOn } from './caller-headers.ts'
 import { announcesMore, Reassembler } from './fragments.ts'
@@ -37,7 +38,7 @@ export class Channel {
   /** The nodes whose latest fragment announced more, from the longest silent one. */
   readonly #unfinished = new Set<string>()
   readonly #report = (error: unknown): void => this.#reporter.error(error)
-  /** Set until the subscription is ready, and once the node has closed. */
+  /** Set until the subscription is ready, once the node has closed, and always on a client. */
   #fixedRecipients: Promise<readonly string[]> | null
 
   constructor(node: Node, name: string, reporter: Reporter, receiver: Receiver) {
@@ -64,10 +65,15 @@ export class Channel {
       { onGap: (gap) => reporter.gap(gap) },
     )
     this.#fixedRecipients = subscribing.then(() => {
+      if (isClient(node)) {
+        const message = 'a client node receives no Socket.IO replies; make this call on a server'
+        throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+      }
       this.#fixedRecipients = null
       return this.peers()
     })
-    this.ready = this.#fixedRecipients.then(() => {})
+    this.#fixedRecipients.catch(() => {})
+    this.ready = subscribing.then(() => {})
     this.#queue = new SendQueue(this.ready.catch(this.#report), (to, fragment) =>
       // `emit` cannot wait, so waiting for one slow server would make this queue overflow for all.
       node.publish(events, { to }, fragment, { includeSelf: false, pace: 'fastest' }),

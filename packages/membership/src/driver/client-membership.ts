@@ -36,6 +36,8 @@ export interface ClientRoutes {
     address: PacketAddress,
     signal: AbortSignal,
   ): Promise<{ readonly nodeId: NodeId; readonly bootId: BootId }>
+  /** Whether a table of nodes proves that no member runs. Null without such a table. */
+  readonly isVacant: ((signal: AbortSignal) => Promise<boolean>) | null
 }
 
 /** The membership of a client. It never gossips, so no member lists it; it copies the list of one member. */
@@ -84,6 +86,15 @@ export class ClientMembership extends MembershipService {
   refresh(): Promise<void> {
     if (!this.isStale) this.#invalidate()
     return this.#refreshes.at(-1)?.promise ?? Promise.resolve()
+  }
+
+  /** Whether this client knows no member because none runs. If one may have started, the list becomes stale. */
+  async isClusterDown(): Promise<boolean> {
+    const isVacant = this.#routes?.isVacant
+    if (!isVacant || this.problem?.code !== 'ERR_NODOSUM_NOT_CONNECTED') return false
+    if (await isVacant(this.#closing.signal)) return true
+    this.#invalidate()
+    return false
   }
 
   /** Call it before `start`. */

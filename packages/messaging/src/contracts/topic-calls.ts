@@ -9,12 +9,16 @@ export interface Gap {
    * The latest cause. `missed`: messages were dropped, or published before the publisher knew this node.
    * `failed`: a member died or is cut off, or another process with `join.alone` has published. `back`: that
    * member, or this node, has returned. `late`: a publisher confirmed after `subscribe` had stopped waiting.
-   * `invalid`: this node's contract rejected a message. `denied`: access rules did.
+   * `invalid`: this node's contract rejected a message. `denied`: access rules did. `client`: this node is a
+   * client, which receives no messages.
    */
-  readonly reason: 'missed' | 'failed' | 'back' | 'late' | 'invalid' | 'denied'
+  readonly reason: 'missed' | 'failed' | 'back' | 'late' | 'invalid' | 'denied' | 'client'
   /** The ids of the nodes concerned. */
   readonly nodes: readonly string[]
 }
+
+/** The reasons that are logged and counted. A client's gaps are no fault. */
+export type LossReason = Exclude<Gap['reason'], 'client'>
 
 /** Options of `node.subscribe`. */
 export interface SubscribeOptions {
@@ -53,7 +57,7 @@ export interface TopicSnapshot {
   /** Copies dropped here: for a slow node or subscription, as invalid, or by access rules. */
   readonly dropped: number
   /** Gaps by reason, however many subscriptions each concerned. */
-  readonly gaps: Readonly<Record<Gap['reason'], number>>
+  readonly gaps: Readonly<Record<Exclude<Gap['reason'], 'client'>, number>>
   readonly subscriptions: number
   readonly handlerErrors: number
 }
@@ -63,6 +67,7 @@ export interface TopicCalls extends PublishCall {
   /**
    * Subscribes to a topic. Whatever is published after this call has resolved arrives once and in its
    * publisher's order, or `onGap` is called afterwards. Without a handler, resolves with an async iterator.
+   * A client receives no messages: it gets a gap every second, so its handler needs `onGap`.
    *
    * @param key the parts to match; an omitted part matches anything
    * @throws `CONFIG_INVALID`, `ACL_DENIED`, `CANCELLED`, `LIMIT_PENDING`, `SHUT_DOWN`
@@ -81,7 +86,7 @@ export interface TopicCalls extends PublishCall {
   /**
    * Returns the sorted ids of the other live nodes that subscribe to a topic with any key. It includes every
    * reachable node whose `subscribe` has resolved, once a `publish` or `subscribe` of this node has. A node
-   * stays listed for 10 s after its last subscription.
+   * stays listed for 10 s after its last subscription. A client learns of them only by publishing.
    */
   subscribers(topic: TopicMethod): readonly string[]
 }

@@ -1,17 +1,17 @@
 import type { TimerHandle } from '@nodosum/kernel'
-import type { Gap } from '../contracts/topic-calls.ts'
+import type { Gap, LossReason } from '../contracts/topic-calls.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { BaseSubscription } from './subscription.ts'
 import type { Topic } from './topic-table.ts'
 
-const mergeMs = 1_000
+export const mergeMs = 1_000
 
 /** Reports a topic's first gap in the next turn, and later ones once a second. No gap is discarded. */
 export class GapMerger {
   readonly #topic: Topic
   readonly #deps: Pick<Environment, 'logger' | 'scheduler'>
   #pending = new Map<BaseSubscription, Gap>()
-  readonly #nodesByReason = new Map<Gap['reason'], Set<string>>()
+  readonly #nodesByReason = new Map<LossReason, Set<string>>()
   #timer: TimerHandle | null = null
 
   constructor(topic: Topic, deps: Pick<Environment, 'logger' | 'scheduler'>) {
@@ -19,7 +19,7 @@ export class GapMerger {
     this.#deps = deps
   }
 
-  add(reason: Gap['reason'], node: string, subscriptions: readonly BaseSubscription[]): void {
+  add(reason: LossReason, node: string, subscriptions: readonly BaseSubscription[]): void {
     if (subscriptions.length === 0) return
     const gap: Gap = { reason, nodes: [node] }
     // Subscriptions with the same history share one object.

@@ -36,6 +36,7 @@ export class HandlerSubscription extends BaseSubscription {
   readonly #onGap: SubscribeOptions['onGap']
   readonly #mark: AdapterMark | undefined
   #running: Map<HandlerContext, Delivery> | null = null
+  #isReloading = false
 
   constructor(
     owner: SubscriptionOwner,
@@ -101,12 +102,19 @@ export class HandlerSubscription extends BaseSubscription {
   notify(gap: Gap): void {
     const onGap = this.#onGap
     if (onGap === undefined || this.isClosed) return
-    inRootContext(async () => await onGap(gap)).catch((error: unknown) => {
-      const { topic, environment } = this.owner
-      topic.stats.handlerErrors += 1
-      const fields = { event: 'task.failed', task: 'onGap', ...errorFields(error) }
-      environment.logger.error(fields, `an onGap callback of ${topic.label} failed`)
-    })
+    // A client's gaps never end, so slow reloads would pile up.
+    if (gap.reason === 'client' && this.#isReloading) return
+    this.#isReloading = true
+    inRootContext(async () => await onGap(gap))
+      .finally(() => {
+        this.#isReloading = false
+      })
+      .catch((error: unknown) => {
+        const { topic, environment } = this.owner
+        topic.stats.handlerErrors += 1
+        const fields = { event: 'task.failed', task: 'onGap', ...errorFields(error) }
+        environment.logger.error(fields, `an onGap callback of ${topic.label} failed`)
+      })
   }
 
   override close(): void {

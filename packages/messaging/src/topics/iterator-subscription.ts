@@ -67,7 +67,11 @@ export class IteratorSubscription extends BaseSubscription implements Subscripti
     const gap = this.#gap
     this.#gap = null
     if (gap === null) return Promise.resolve({ done: true, value: undefined })
-    const message = `messages of ${this.owner.topic.label} may be missing (${gap.reason}: ${gap.nodes.join(', ')}); subscribe again and reload`
+    const { label } = this.owner.topic
+    const message =
+      gap.reason === 'client'
+        ? `a client receives no messages of ${label}; reload instead, or subscribe only on servers`
+        : `messages of ${label} may be missing (${gap.reason}: ${gap.nodes.join(', ')}); subscribe again and reload`
     return Promise.reject(
       new NodosumError('ERR_NODOSUM_TOPIC_GAP', message, { details: { ...gap } }),
     )

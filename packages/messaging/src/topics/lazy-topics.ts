@@ -2,7 +2,7 @@ import { type HealthCheck, type NodeId, NodosumError } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node/internal'
 import { checkContractCall } from '../base/call-checks.ts'
 import { copiedOptions } from '../base/copied-options.ts'
-import { invalid, limitReached } from '../base/failure.ts'
+import { limitReached } from '../base/failure.ts'
 import { checkSpareDescriptors } from '../base/spare-descriptors.ts'
 import type { TopicMethod } from '../contracts/method.ts'
 import type { PublishOptions } from '../contracts/publish-call.ts'
@@ -64,10 +64,6 @@ export class LazyTopics {
   subscribe = (async (topic: TopicMethod, key: object, handler: unknown, options: unknown) => {
     checkContractCall('subscribe', topic, undefined)
     if (this.#isClosed) throw closed()
-    if (this.#deps.environment.directory.client !== undefined)
-      throw invalid(
-        'a client cannot subscribe, because no member knows it; remove the option client',
-      )
     const copy = copiedKey('subscribe', topic, key)
     return await this.#call(0, (service) =>
       service.subscriber.subscribe(topic, copy, handler, options),

@@ -25,6 +25,9 @@ import type { Topic, TopicTable } from './topic-table.ts'
 import { encodePrefix } from './topic-wire.ts'
 import { withDeadline } from './validation.ts'
 
+/** What a client has learned: the members that did not list their topics, why it knows none, or that none runs. */
+type Lookup = readonly Peer[] | NodosumError | 'cluster-down'
+
 const resolved = Promise.resolve()
 
 /** The share of `memoryBytesMax` for messages that are kept for silent members. */
@@ -60,7 +63,7 @@ export class Publisher {
   /** Pending until the subscribers know that this node publishes. It delays calls, but not their messages. */
   #announcement: Promise<void> | null = null
   /** The lookup of subscribers that a client's calls of this turn share. */
-  #lookup: Promise<readonly Peer[] | NodosumError> | null = null
+  #lookup: Promise<Lookup> | null = null
   #stopped: NodosumError | null = null
   #isClosed = false
 
@@ -205,18 +208,17 @@ export class Publisher {
     validation: ValidationResult | Promise<ValidationResult>,
   ): Promise<void> {
     const { topic } = call
-    const { directory, view } = this.#environment
-    const { client } = directory
-    if (client?.problem && !view.isStale) throw client.problem
+    const { client } = this.#environment.directory
     const lookup = this.#lookUp(topic)
-    let silent: readonly Peer[] | NodosumError = []
+    let found: Lookup = []
     let sent: Promise<readonly ConfirmedCopy[]> = Promise.resolve([])
     const ready = lookup.then((result) => {
-      silent = result
+      found = result
       return validation
     })
     await this.#hold(call, prefix, ready, (payload) => {
-      if (silent instanceof Error) throw silent
+      if (found === 'cluster-down') return null
+      if (found instanceof Error) throw found
       if (client?.problem) throw client.problem
       sent = this.#feeds.sendCopies(topic, prefix, payload)
       return null
@@ -228,19 +230,24 @@ export class Publisher {
         await this.#lookUp(topic)
       copies = copies.filter((copy) => !isUnconfirmed(copy) || subscribes(copy.peer, topic))
     }
-    checkCopies(topic, copies, silent)
+    checkCopies(topic, copies, Array.isArray(found) ? found : [])
   }
 
-  /** Resolves with the members that did not list their topics, or with the reason why the members are unknown. */
-  #lookUp({ handlers }: Topic): Promise<readonly Peer[] | NodosumError> {
-    const { view } = this.#environment
+  #lookUp({ handlers }: Topic): Promise<Lookup> {
+    const { view, directory } = this.#environment
+    const { client } = directory
     const { sendTimeoutMs } = handlers.policy.settings
     this.#lookup ??= resolved
-      .then(async () => {
+      .then(async (): Promise<Lookup> => {
         this.#lookup = null
+        if (client?.problem && (await client.isClusterDown())) return 'cluster-down'
         if (view.isStale && view.closing === null)
           await view.whenFresh(sendTimeoutMs, undefined, () => undefined)
-        return await this.#exchange.fetchAll(sendTimeoutMs)
+        const silent = client?.problem ? [] : await this.#exchange.fetchAll(sendTimeoutMs)
+        if (!client?.problem) return silent
+        // The last member may have ended meanwhile.
+        const { problem } = client
+        return (await client.isClusterDown()) ? 'cluster-down' : problem
       })
       .catch((error: unknown) => error as NodosumError)
     return this.#lookup

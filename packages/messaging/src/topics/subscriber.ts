@@ -6,13 +6,15 @@ import {
   checkCallOptions,
   checkFunction,
 } from '@nodosum/kernel/options/internal'
+import { invalid } from '../base/failure.ts'
 import type { TopicMethod } from '../contracts/method.ts'
-import type { Gap, SubscribeOptions, Subscription } from '../contracts/topic-calls.ts'
+import type { Gap, LossReason, SubscribeOptions, Subscription } from '../contracts/topic-calls.ts'
 import { parseKey } from '../contracts/topic-key.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { Backlog, TopicDrain } from '../environment/topic-drain.ts'
 import { BroadcastBudget } from '../overload/broadcast-budget.ts'
 import { addAbortListener, removeAbortListener } from './abort-listeners.ts'
+import { mergeMs } from './gap-merger.ts'
 import { HandlerSubscription, type TopicHandler } from './handler-subscription.ts'
 import { IteratorSubscription } from './iterator-subscription.ts'
 import type { Peer } from './peer.ts'
@@ -54,6 +56,8 @@ export class Subscriber {
   readonly #exchange: StatusExchange
   readonly #announced = new Map<string, Announced>()
   #count = 0
+  /** Runs while a client has subscriptions. */
+  #clientTimer: TimerHandle | null = null
   #closed: NodosumError | null = null
 
   constructor(
@@ -83,7 +87,13 @@ export class Subscriber {
       const message = `this node has ${subscriptionsMax} subscriptions; close those that are no longer used`
       throw new NodosumError('ERR_NODOSUM_LIMIT_PENDING', message)
     }
-    const topic = this.#topics.admit('subscribe', method)
+    if (this.#isClient && typeof third === 'function' && onGap === undefined) {
+      throw invalid(
+        `a client receives no messages, so the handler of ${method.application}.${method.name} would never run; pass onGap, which a client calls instead, or subscribe only on servers`,
+      )
+    }
+    // Access rules have nothing to withhold from a client.
+    const topic = this.#isClient ? this.#topics.of(method) : this.#topics.admit('subscribe', method)
     const { subscriptions, ready, linger } = this.#announced.get(topic.id) ?? this.#announce(topic)
     linger?.cancel()
     const terms = { method, pattern, signal }
@@ -93,6 +103,7 @@ export class Subscriber {
         : new IteratorSubscription(subscriptions, terms)
     subscriptions.add(subscription)
     this.#count += 1
+    if (this.#isClient) this.#scheduleClientGap()
     if (subscriptions.readyMs === null)
       await (signal === undefined ? ready : untilAborted(ready, signal))
     this.#checkOpen(signal)
@@ -111,7 +122,7 @@ export class Subscriber {
   }
 
   /** Reports a gap to all subscriptions, or to those of one contract. */
-  reportToAll(reason: Gap['reason'], node: string, contract?: string): void {
+  reportToAll(reason: LossReason, node: string, contract?: string): void {
     for (const { subscriptions } of this.#announced.values()) {
       if (contract === undefined || subscriptions.topic.handlers.application === contract)
         subscriptions.report(reason, node)
@@ -146,7 +157,28 @@ export class Subscriber {
 
   close(error: NodosumError): void {
     this.#closed = error
+    this.#clientTimer?.cancel()
     this.#withdraw([...this.#announced.keys()])
+  }
+
+  get #isClient(): boolean {
+    return this.#environment.directory.client !== undefined
+  }
+
+  /** No publisher knows a client, so it may miss a message at any time, and is told so as often as `onGap` allows. */
+  #scheduleClientGap(): void {
+    const { scheduler, self } = this.#environment
+    this.#clientTimer ??= scheduler.after(mergeMs, () => {
+      this.#clientTimer = null
+      const gap: Gap = { reason: 'client', nodes: [self] }
+      for (const one of [...this.#announced.values()].flatMap(({ subscriptions }) =>
+        subscriptions.all(),
+      )) {
+        one.interrupt(gap)
+        one.notify(gap)
+      }
+      if (this.#count > 0) this.#scheduleClientGap()
+    })
   }
 
   #checkOpen(signal: AbortSignal | undefined): void {
@@ -168,11 +200,12 @@ export class Subscriber {
         announced.linger = scheduler.after(lingerMs, () => this.#withdraw([topic.id]))
       },
     )
-    const ready = this.#exchange
-      .add(topic.id, topic.handlers.policy.settings.sendTimeoutMs)
-      .then(() => {
-        subscriptions.readyMs = scheduler.nowMs()
-      })
+    // A client's topic never becomes ready, so the failures of members are not reported to it.
+    const ready = this.#isClient
+      ? Promise.resolve()
+      : this.#exchange.add(topic.id, topic.handlers.policy.settings.sendTimeoutMs).then(() => {
+          subscriptions.readyMs = scheduler.nowMs()
+        })
     const announced: Announced = { subscriptions, ready, linger: null }
     this.#announced.set(topic.id, announced)
     return announced

@@ -1,7 +1,7 @@
 import { toOwnedPayload } from '@nodosum/kernel/codec/internal'
 import { type ValidationResult, validate } from '../base/standard-schema.ts'
 import type { TopicMethod } from '../contracts/method.ts'
-import type { Gap } from '../contracts/topic-calls.ts'
+import type { LossReason } from '../contracts/topic-calls.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { TopicDrain } from '../environment/topic-drain.ts'
 import type { BroadcastBudget } from '../overload/broadcast-budget.ts'
@@ -120,7 +120,7 @@ export class TopicSubscriptions implements SubscriptionOwner {
     return pending
   }
 
-  report(reason: Gap['reason'], node: string): void {
+  report(reason: LossReason, node: string): void {
     if (this.readyMs !== null) this.#gaps.add(reason, node, this.all())
   }
 

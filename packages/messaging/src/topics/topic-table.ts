@@ -1,7 +1,7 @@
 import { type ApplicationId, type ErrorCode, type NodeId, NodosumError } from '@nodosum/kernel'
 import type { TableSizes } from '@nodosum/kernel/internal'
 import type { TopicMethod } from '../contracts/method.ts'
-import type { Gap, TopicSnapshot } from '../contracts/topic-calls.ts'
+import type { Gap, LossReason, TopicSnapshot } from '../contracts/topic-calls.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { AccessDecision, AccessRules } from '../ports.ts'
 import type { Handlers } from '../receive/handlers.ts'
@@ -33,7 +33,7 @@ export class Topic {
     subscriptions: 0,
     handlerErrors: 0,
   }
-  readonly gaps: Record<Gap['reason'], number> = {
+  readonly gaps: Record<LossReason, number> = {
     missed: 0,
     failed: 0,
     back: 0,
@@ -115,10 +115,15 @@ export class TopicTable {
 
   /** Returns the topic for a call of this node. @throws `ACL_DENIED`, `LIMIT_PENDING` */
   admit(verb: Verb, method: TopicMethod): Topic {
-    const topic = this.#byMethod.get(method) ?? this.#register(method)
+    const topic = this.of(method)
     const denial = topic.authorize(this.#deps.environment.access, verb, this.#self)
     if (denial !== null) throw new NodosumError('ERR_NODOSUM_ACL_DENIED', denial)
     return topic
+  }
+
+  /** Like `admit`, without the access rules. */
+  of(method: TopicMethod): Topic {
+    return this.#byMethod.get(method) ?? this.#register(method)
   }
 
   snapshot(): Record<string, Record<string, TopicSnapshot>> {

@@ -1,4 +1,6 @@
+import { isVacant } from '@nodosum/discovery/internal'
 import { type BootId, type NodeId, NodosumError } from '@nodosum/kernel'
+import type { NodeRegistry } from '@nodosum/kernel/internal'
 import type { MembershipService } from '@nodosum/membership'
 import {
   ClientMembership,
@@ -17,6 +19,7 @@ export function connectClients(
   network: Network,
   membership: MembershipService,
   { messaging, directory }: Messaging,
+  registry: NodeRegistry | undefined,
 ): void {
   const channel = messaging.application(membersApplication)
   if (!(membership instanceof ClientMembership)) return serveMemberList(channel, membership)
@@ -24,6 +27,16 @@ export function connectClients(
   const question = encodeQuestion({ port: 0, client: { nodeId, bootId, tags: config.tags } })
   membership.useClientRoutes({
     channel,
+    isVacant:
+      registry === undefined
+        ? null
+        : (signal) =>
+            isVacant(
+              registry,
+              // A signal per probe, because many listeners on one cause a warning.
+              async (address) =>
+                (await network.checkPort(address, AbortSignal.any([signal]))) === 'refused',
+            ),
     greet: async (address, signal) => {
       const bytes = await network.ask(address, question, signal)
       const answer = bytes ? decodeAnswer(bytes) : null

@@ -81,7 +81,7 @@ export async function wireLayers(
     )
     connectEvents(base, security, network.pool, membership, sessions, messaging, peerSecurity)
     jobs.subscriberLists?.follow(membership)
-    connectClients(base, network, membership, messaging)
+    connectClients(base, network, membership, messaging, registry)
     hooks.accept = sessions.accept
 
     // Start. Quorum starts before the outbox, because jobs may await the voters' decision.
