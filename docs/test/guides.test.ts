@@ -178,6 +178,13 @@ describe('the program in the guide for', () => {
     expect(await endOf(child), printed()).toBe('SIGTERM')
   })
 
+  it('events runs both subscribers', async () => {
+    const [program = ''] = programsOf('guide/events.md')
+    const { printed } = start(program.replace("'data'", JSON.stringify(join(folder, 'data'))))
+    await expect.poll(printed, startUp).toContain('invoiced order 1')
+    await expect.poll(printed, startUp).toContain('confirmed order 1')
+  })
+
   it('a worker finishes its in-flight mail before it exits', async () => {
     const [worker = '', shop = ''] = programsOf('recipes/worker.md')
     const work = 'await setTimeout('
@@ -215,6 +222,27 @@ describe('on PostgreSQL', () => {
     await expect.poll(printed, startUp).toContain('order placed')
     const paid = 'SELECT id FROM orders JOIN payments ON order_id = id'
     await expect.poll(async () => (await pool.query(paid)).rows).toEqual([{ id: '1' }])
+  })
+
+  it("the events guide's transaction reaches both subscribers", async () => {
+    const { pool } = await postgres()
+    await pool.query('CREATE TABLE IF NOT EXISTS orders (id text)')
+    const [outbox = ''] = programsOf('guide/outbox.md')
+    const [program = '', transaction = ''] = programsOf('guide/events.md')
+    const { printed } = await startOnPostgres(
+      [
+        "import { postgresStore } from 'nodosum/postgres'",
+        "import pg from 'pg'",
+        'const pool = new pg.Pool()',
+        /^async function inTransaction.*?^}$/ms.exec(outbox)?.[0],
+        program
+          .slice(0, program.indexOf('await node.emit'))
+          .replace("dataDirectory: 'data'", 'store: postgresStore(pool)'),
+        transaction.slice(transaction.indexOf('await inTransaction')),
+      ].join('\n'),
+    )
+    await expect.poll(printed, startUp).toContain('invoiced order 2')
+    await expect.poll(printed, startUp).toContain('confirmed order 2')
   })
 
   it.each([

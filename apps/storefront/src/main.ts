@@ -8,9 +8,11 @@ import { cartHandlers, serveCarts } from './carts.ts'
 import { serveChat } from './chat.ts'
 import { serveCoupons } from './coupons.ts'
 import { createTables, pool } from './database.ts'
+import { mail, mailWorker } from './mail.ts'
 import { orderWorker, serveOrders } from './orders.ts'
 import { servePresence } from './presence.ts'
 import { servePrices } from './prices.ts'
+import { receipts, receiptWorker, serveReceipts } from './receipts.ts'
 import { serveReports } from './reports.ts'
 
 const app = fastify({ logger: { level: 'warn' } })
@@ -18,7 +20,12 @@ const app = fastify({ logger: { level: 'warn' } })
 const io = new Server(app.server, { transports: ['websocket'] })
 
 const node = await createNode(
-  { cluster: 'storefront', store: postgresStore(pool), applications: [cartHandlers, orderWorker] },
+  {
+    cluster: 'storefront',
+    store: postgresStore(pool),
+    subscribers: [receipts, mail],
+    applications: [cartHandlers, orderWorker, receiptWorker, mailWorker],
+  },
   { env: process.env }, // reads NODOSUM_SECRET
 )
 // After createNode, which waits for a database that is still starting.
@@ -38,6 +45,7 @@ await serveCoupons(app, node)
 servePresence(app, io)
 serveCarts(app, node)
 serveOrders(app, node)
+serveReceipts(app)
 serveReports(app, node)
 
 const page = readFileSync(new URL('index.html', import.meta.url))

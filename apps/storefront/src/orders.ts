@@ -1,19 +1,14 @@
-/** A job queue: an order is stored before it is accepted, and any instance then writes its receipt. */
+/** An order is an event, which is stored before it is accepted. A cart's reminder is a job. */
 import type { FastifyInstance } from 'fastify'
 import { contract, job, type Node } from 'nodosum'
-import { loadReceipts, saveReceiptOnce } from './queries.ts'
+import { placed } from './events.ts'
 import { Item, User } from './schemas.ts'
 
 export const orders = contract('orders', {
-  placed: job({ payload: Item }),
   remind: job({ payload: User, keepMs: 3_600_000 }),
 })
 
 export const orderWorker = orders.implement({
-  // A job can run again after a crash, with the same id.
-  placed: async ({ user, sku }, { messageId }) => {
-    await saveReceiptOnce(messageId, user, sku)
-  },
   remind: ({ user }) => console.log(`Reminded ${user} of their cart`),
 })
 
@@ -21,10 +16,9 @@ export function serveOrders(app: FastifyInstance, node: Node): void {
   app.post('/users/:user/orders/:sku', async ({ params }, reply) => {
     const item = Item.parse(params)
     await node.jobs.cancel(orders.remind, item.user)
-    return reply.code(202).send(await node.enqueue(orders.placed, item))
+    return reply.code(202).send({ jobs: await node.emit(placed, item) })
   })
 
-  app.get('/users/:user/receipts', ({ params }) => loadReceipts(User.parse(params).user))
   app.get('/users/:user/reminder', async ({ params }) => ({
     state: (await node.jobs.get(orders.remind, User.parse(params).user))?.state ?? 'none',
   }))

@@ -67,6 +67,7 @@ it('all seven features stay correct through a kill, a rolling restart, scaling a
   await shoppers.guess('scaling', { times: 3, allowed: 1 })
 
   await shoppers.checkReceipts()
+  await shoppers.checkConfirmations(() => started.map(({ output }) => output).join('\n'))
   await expectEveryReport(shoppers)
   // The table hides repeated ticks, so count them in the logs. Only the kill may repeat one.
   const runs = started.flatMap(({ output }) => output.match(/Wrote the report for \S+/g) ?? [])

@@ -88,6 +88,13 @@ export class Shoppers {
     })
   }
 
+  /** @param printed the output of every instance that has run */
+  checkConfirmations(printed: () => string): Promise<void> {
+    return eventually(() => {
+      expect(new Set(printed().match(/(?<=Confirmed )\w+/g))).toEqual(new Set(this.#orders))
+    })
+  }
+
   /** Waits for the schedule to reach the present, and returns the planned times, oldest first. */
   reportTimes(): Promise<number[]> {
     const nowMs = Date.now()
