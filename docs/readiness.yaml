@@ -261,6 +261,7 @@ requirements:
       - tests/jobs/awaited-children.test.ts
       - tests/jobs/kept-jobs.test.ts
       - tests/jobs/groups.test.ts
+      - tests/jobs/events.test.ts
       - tests/jobs/across-runs.test.ts
       - tests/jobs/schedule-runs.test.ts
       - tests/jobs/own-ids-and-steps.test.ts

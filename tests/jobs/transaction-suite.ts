@@ -5,6 +5,7 @@ import { z } from 'zod'
 import {
   contract,
   createJobClient,
+  event,
   type JobClient,
   type JobContext,
   job,
@@ -42,7 +43,14 @@ export async function startDepot(
   await createPostgresTables(pool)
   const gate = { wait: Promise.resolve() }
   const payload = z.string().refine(async (text) => await gate.wait.then(() => text !== 'bad'))
+  const [stocked, counted] = [
+    event('stocked', { payload: z.string() }),
+    event('counted', { payload }),
+  ]
   const depot = contract('depot', {
+    shelve: job({ on: stocked }),
+    label: job({ on: stocked }),
+    report: job({ on: counted }),
     plain: job({ payload: z.string(), keepMs: 60_000, keepPayload: true }),
     checked: job({ payload }),
     note: message({ payload }),
@@ -52,7 +60,7 @@ export async function startDepot(
   const held = Promise.withResolvers<void>()
   const run = (text: string): void => void ran.push(text)
   const worker = depot.implement({
-    ...{ plain: run, checked: run, note: run },
+    ...{ plain: run, checked: run, note: run, shelve: run, label: run, report: run },
     hold: (_, context) => {
       contexts.push(context as JobContext)
       return held.promise
@@ -61,7 +69,7 @@ export async function startDepot(
   const store = postgresStore(client)
   const node = await startNode({
     ...{ profile: 'development', developmentDirectory: scratch(), join: { alone: true } },
-    ...{ store, applications: [worker], ...options },
+    ...{ store, applications: [worker], subscribers: [depot], ...options },
   })
   onTestFinished(async () => {
     held.resolve()
@@ -69,7 +77,7 @@ export async function startDepot(
   })
   // Only with a logger to warn does a job client accept a SQL client that changes values.
   const newClient = (): JobClient =>
-    createJobClient({ cluster: node.cluster, store, logger: silentLogger })
+    createJobClient({ cluster: node.cluster, store, subscribers: [depot], logger: silentLogger })
 
   /** Lists the rows that the calls can change. */
   async function rows(): Promise<string[]> {
@@ -100,6 +108,8 @@ export async function startDepot(
       (transaction) =>
         caller().jobs.setSchedule(depot.checked, '', { id: `${name}new`, ...daily, transaction }),
       (transaction) => caller().jobs.removeSchedule(depot.plain, `${name}old`, { transaction }),
+      (transaction) => caller().emit(stocked, 'stocked', { transaction }),
+      (transaction) => caller().emit(counted, 'counted', { transaction }),
     ]
   }
 
@@ -138,7 +148,17 @@ export async function expectRefusals(
   expect([await rows(), ran, node.metrics().stored?.problem]).toEqual([before, [], null])
 }
 
-const ranByEach = ['plain', 'checked', 'own', 'many', 'more', 'now']
+const ranByEach = [
+  'plain',
+  'checked',
+  'own',
+  'many',
+  'more',
+  'now',
+  'stocked',
+  'stocked',
+  'counted',
+]
 const ranByAll = [...ranByEach, ...ranByEach, 'sent', 'broadcast'].sort()
 
 /** For the libraries that run the statements which they hold when a transaction's callback returns. */

@@ -57,6 +57,7 @@ const outcomes = {
   'revoked.nodeIds': 'ignored',
   'revoked.serialNumbers': 'ignored',
   'revoked.uris': 'ignored',
+  subscribers: 'ignored',
   'admin.clients.jobs': 'applied',
   'admin.clients.operate': 'applied',
   'admin.clients.payloads': 'applied',

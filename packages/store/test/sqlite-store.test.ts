@@ -28,6 +28,38 @@ async function idsIn(store: SqliteStore): Promise<string[]> {
   return (await store.due(all)).map(({ id }) => id)
 }
 
+describe('the jobs of an event', () => {
+  const placement = { route: '', priority: 0, isRunning: false }
+  const queued = (id: string, bytes = 8) => ({
+    ...message(id),
+    placement,
+    payload: new Uint8Array(bytes),
+  })
+
+  it('are all refused if a later one fails, while their transaction commits', async () => {
+    const store = await openSqliteStore(join(scratch(), 'messages.db'))
+    const outcomes = await Promise.allSettled([
+      store.appendAll([queued('a'), queued('b')]),
+      store.appendAll([queued('c'), { ...queued('d'), application: null as never }]),
+      store.append(queued('e')),
+    ])
+    expect(outcomes.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled'])
+    expect(await idsIn(store)).toEqual(['a', 'b', 'e'])
+    await store.close()
+  })
+
+  it('are stored once if the worker of a nearly full store exits before its reply', async () => {
+    const started = once(process, 'worker')
+    const store = await openSqliteStore(join(scratch(), 'messages.db'), { bytesMax: 1_048_576 })
+    const [thread] = (await started) as [Worker]
+    thread.removeAllListeners('message').once('message', () => void thread.terminate())
+    await store.appendAll([queued('a', 600_000), queued('b')])
+    expect(store.figures).toMatchObject({ pending: 2, restarts: 1 })
+    expect(await idsIn(store)).toEqual(['a', 'b'])
+    await store.close()
+  })
+})
+
 describe('the SQLite store', () => {
   it('counts a message once if the worker exits between the write and the reply', async () => {
     const started = once(process, 'worker')

@@ -42,6 +42,18 @@ async function claimIds(store: MessageStore, terms?: ClaimTerms): Promise<string
 
 /** Conformance tests for the optional `queues` and `jobs`. */
 export const queueTests: readonly StoreConformanceTest[] = [
+  queueTest('appends several jobs at once, in their order', async (store) => {
+    const payloads = [Uint8Array.of(0, 255), new Uint8Array(0), Uint8Array.of(7)]
+    const jobs = payloads.map((payload, index) => ({ ...job(`job ${index}`), payload }))
+    const positions = await store.appendAll?.(jobs)
+    if (positions === undefined) return
+    const claimed = await claim(store)
+    expectEqual(
+      'jobs',
+      claimed.map(({ position, id, payload }) => `${position} ${id} ${payload.join()}`),
+      jobs.map(({ id, payload }, index) => `${positions[index]} ${id} ${payload.join()}`),
+    )
+  }),
   queueTest('claims from one queue, by priority and then by age', async (store, queues) => {
     const mail = await store.append({ ...job('mail'), application: 'mail' })
     const routed = await store.append(job('routed', { route: 'eu' }))

@@ -5,14 +5,7 @@ import type { MessageToStore } from '@nodosum/kernel'
 import { sqliteHint } from '../list-hint.ts'
 import { runAtOf } from '../message-rows.ts'
 import type { SqlRow } from '../postgres/sql-statement.ts'
-import {
-  newEnvelope,
-  payloadIndex,
-  type QueueStatement,
-  queuedRow,
-  queuedRowIf,
-  queuedRows,
-} from './queue-table.ts'
+import { newEnvelope, type QueueStatement, queuedRow, queuedRowIf } from './queue-table.ts'
 import type { groupStatements } from './sqlite-group-rows.ts'
 import type { NewestStatement } from './sqlite-newest.ts'
 import type { RecordStatement } from './sqlite-records.ts'
@@ -108,9 +101,6 @@ export const statements = {
   appendQueued: `${queuedRow} ON CONFLICT (position) DO NOTHING`,
   appendQueuedIfFits: `${queuedRowIf} WHERE (${usedBytes}) <= ?`,
   appendQueuedAlways: `${queuedRow} ON CONFLICT (position) DO NOTHING`,
-  appendAll: `${queuedRows} WHERE true ON CONFLICT (position) DO NOTHING`,
-  appendAllIfFits: `${queuedRows} WHERE (${usedBytes}) <= ?`,
-  appendAllAlways: `${queuedRows} WHERE true ON CONFLICT (position) DO NOTHING`,
   due: `UPDATE messages SET due_ms = ?, attempts = attempts + 1 WHERE position IN (
       SELECT position FROM (
         SELECT position, length(payload) AS bytes,
@@ -155,8 +145,6 @@ export const statements = {
 export const needReserve: readonly StatementName[] = [
   'appendQueued',
   'appendQueuedIfFits',
-  'appendAll',
-  'appendAllIfFits',
   'append',
   'appendIfFits',
   'recordKey',
@@ -223,23 +211,23 @@ export function appendOperation(position: number, message: MessageToStore): Oper
   return operation
 }
 
-/** Binds all payloads as one blob, and the other values as JSON, where a payload is its start and length. */
-export function appendAllOperation(
-  positions: readonly number[],
-  messages: readonly MessageToStore[],
-): Operation {
-  // `substr` of an empty blob is null, so the blob begins with a spare byte.
-  const payloads: Uint8Array[] = [new Uint8Array(1)]
-  let start = 2
-  const rows = messages.map((message, index) => {
-    const [, ...values] = appendOperation(positions[index] as number, message)
-    const payload = values[payloadIndex] as Uint8Array
-    const row = (values as unknown[]).with(payloadIndex, [start, payload.length])
-    payloads.push(payload)
-    start += payload.length
-    return row
-  })
-  return ['appendAll', Buffer.concat(payloads), JSON.stringify(rows)]
+/** The parameters of one row of `appendQueued`. */
+const queuedWidth = queuedRow.split('?').length - 1
+
+/** Makes an append add nothing if more than `bytes` are in use. Its first row decides for all. */
+export function withLimit([statement, ...values]: Operation, bytes: number): Operation {
+  const limited: [string, ...SqlValue[]] = [`${statement}IfFits`]
+  for (let at = 0; at < values.length; at += queuedWidth)
+    limited.push(...values.slice(at, at + queuedWidth), at === 0 ? bytes : Number.MAX_SAFE_INTEGER)
+  return limited
+}
+
+/** Converts an append to one that skips the size and disk space checks. */
+export function withoutLimits([statement, ...values]: Operation): Operation {
+  const name = statement.replace(/(IfFits|Always)?$/, 'Always')
+  if (!statement.endsWith('IfFits')) return [name, ...values]
+  const width = Math.min(values.length, queuedWidth + 1)
+  return [name, ...values.filter((_, index) => (index + 1) % width !== 0)]
 }
 
 export function hasValidChecksum(row: SqlRow): boolean {

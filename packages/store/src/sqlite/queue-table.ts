@@ -29,17 +29,6 @@ export const queuedRow: string = `INSERT INTO messages (${newColumns}) VALUES ($
 /** Takes a WHERE clause, but is slower. */
 export const queuedRowIf: string = `INSERT INTO messages (${newColumns}) SELECT ${newValues}`
 
-/** The place of the payload among the values of a new row. */
-export const payloadIndex = 4
-
-const valuesFromJson = newValues.split(', ').map((_, index) => {
-  const at = `value ->> '$[${index}]`
-  return index === payloadIndex ? `substr(?, ${at}[0]', ${at}[1]')` : `${at}'`
-})
-
-/** Inserts the rows of `appendAllOperation`. Takes a WHERE clause. */
-export const queuedRows: string = `INSERT INTO messages (${newColumns}) SELECT ${valuesFromJson.join(', ')} FROM json_each(?)`
-
 export const jobColumns: string = `position, id, application, envelope, length(payload) AS payload_bytes, accepted_ms,
   expires_ms, attempts, failures, ${runAtSql} AS run_at_ms, ${jobStateSql('?')} AS state`
 

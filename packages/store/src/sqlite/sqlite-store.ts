@@ -29,10 +29,11 @@ import {
 import type { StoreOptions } from '../options.ts'
 import { markDamaged } from './damage-mark.ts'
 import {
-  appendAllOperation,
   appendOperation,
   hasValidChecksum,
   type StatementName,
+  withLimit,
+  withoutLimits,
 } from './message-table.ts'
 import { changeAllRows, runWithinSpace } from './row-batches.ts'
 import { isCorrupt, storeError } from './sqlite-errors.ts'
@@ -194,11 +195,14 @@ export class SqliteStore implements MessageStore {
     return this.#append(operation, bytesOf(message), position, message.isReplacement === true)
   }
 
-  /** One statement, because the worker splits a transaction in which a statement fails. */
+  /** One operation, because the worker splits a transaction in which an operation fails. */
   appendAll(messages: readonly MessageToStore[]): Promise<readonly number[]> {
     const positions = messages.map(() => ++this.#sequence.last)
     const bytes = messages.reduce((sum, message) => sum + bytesOf(message), 0)
-    return this.#append(appendAllOperation(positions, messages), bytes, positions, false)
+    const rows = messages.flatMap((one, index) =>
+      appendOperation(positions[index] as number, one).slice(1),
+    )
+    return this.#append(['appendQueued', ...rows], bytes, positions, false)
   }
 
   #append<Result>(
@@ -217,7 +221,7 @@ export class SqliteStore implements MessageStore {
     if (isReplacement) operation = withoutLimits(operation)
     else if (this.#projectedBytes(bytes) > bytesMax) {
       // Near the limit, only the worker can check whether the message fits.
-      operation = [`${operation[0]}IfFits`, ...operation.slice(1), bytesMax - bytes]
+      operation = withLimit(operation, bytesMax - bytes)
     }
     return this.#execute(operation, bytes, (added, [statement]) => {
       if (added === 0 && statement.endsWith('IfFits'))
@@ -542,12 +546,6 @@ export class SqliteStore implements MessageStore {
 
 function bytesOf({ payload, envelope }: MessageToStore): number {
   return payload.length + envelope.length
-}
-
-/** Converts an append to one that skips the size and disk space checks. */
-function withoutLimits([statement, ...values]: Operation): Operation {
-  const name = statement.replace(/(IfFits|Always)?$/, 'Always')
-  return [name, ...(statement.endsWith('IfFits') ? values.slice(0, -1) : values)]
 }
 
 function closedError(path: string): NodosumError {

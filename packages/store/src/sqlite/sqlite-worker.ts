@@ -16,7 +16,10 @@ export interface SqliteWorkerData {
 
 export type SqlValue = null | number | string | Uint8Array
 
-/** A statement name and its parameters. */
+/**
+ * A statement name and its parameters. A write may have the parameters of several rows, one after another. It then
+ * runs for each row, until one changes nothing, and all rows commit or none.
+ */
 export type Operation = readonly [statement: string, ...parameters: SqlValue[]]
 
 export type SqliteRequest =
@@ -79,7 +82,7 @@ export function serveSqlite(openReserve: typeof openDiskReserve): void {
   const port = parentPort as NonNullable<typeof parentPort>
   const { path, statements, measure, needReserve } = workerData as SqliteWorkerData
   const sqliteFull = 13
-  const prepared = new Map<string, { statement: StatementSync; hasRows: boolean }>()
+  const prepared = new Map<string, { statement: StatementSync; hasRows: boolean; width: number }>()
   let database: Database
   let measuring: StatementSync | null = null
   let measured = 0
@@ -126,14 +129,27 @@ export function serveSqlite(openReserve: typeof openDiskReserve): void {
       for (const { name, parameters } of batch.operations.slice(from, to)) {
         let known = prepared.get(name)
         if (known === undefined) {
-          const statement = database.prepare(statements[name] as string)
-          known = { statement, hasRows: statement.columns().length > 0 }
+          const text = statements[name] as string
+          const statement = database.prepare(text)
+          const width = text.split('?').length - 1
+          known = { statement, hasRows: statement.columns().length > 0, width }
           prepared.set(name, known)
         }
         batch.results[index++] = known.hasRows
           ? (known.statement.all(...parameters) as Record<string, SqlValue>[])
-          : Number(known.statement.run(...parameters).changes)
+          : batch.write(known.statement, known.width, parameters)
       }
+    },
+    /** Returns the number of changed rows. */
+    write(statement: StatementSync, width: number, parameters: SqlValue[]): number {
+      if (parameters.length <= width) return Number(statement.run(...parameters).changes)
+      let changed = 0
+      for (let at = 0; at < parameters.length; at += width) {
+        const { changes } = statement.run(...parameters.slice(at, at + width))
+        if (changes === 0) break
+        changed += Number(changes)
+      }
+      return changed
     },
     /** Returns the largest payload among the statements that add data, or null if none does. */
     addedRowBytes(from: number, to: number): number | null {
