@@ -97,6 +97,7 @@ test('a client gets gaps instead of messages, and the server gets only messages'
     node.subscribe(chat.said, {}, (n) => events.push(n), { onGap: (gap) => events.push(gap) })
   await listen(server, onServer)
   await listen(client, onClient)
+  await client.subscribe(chat.said, {}, (n) => onClient.push(n))
   let reloads = 0
   await client.subscribe(chat.said, {}, () => {}, { onGap: () => new Promise(() => reloads++) })
   const iterator = await client.subscribe(chat.said, {})
@@ -110,9 +111,6 @@ test('a client gets gaps instead of messages, and the server gets only messages'
   expect(onClient).toEqual(Array(2).fill({ reason: 'client', nodes: [client.id] }))
   expect(reloads).toBe(1)
   expect(onServer).toEqual([1, 2])
-  await expect(client.subscribe(chat.said, {}, () => {})).rejects.toMatchObject(
-    code('CONFIG_INVALID'),
-  )
 })
 
 test('without a table of nodes, a publish fails if no server responds', async () => {

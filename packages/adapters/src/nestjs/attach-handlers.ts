@@ -1,7 +1,6 @@
 import { Logger, type Type } from '@nestjs/common'
 import { type ContextId, ContextIdFactory, ModuleRef, type ModulesContainer } from '@nestjs/core'
 import type { Implementation, Node } from 'nodosum'
-import { isClient } from '../is-client.ts'
 import { type Declarations, declarationsOf, invalid, type Property } from './decorators.ts'
 import { refuseIdleGuard } from './idle-guards.ts'
 
@@ -28,8 +27,6 @@ export async function attachHandlers(
     providers.flatMap(({ methods, handler }) =>
       methods
         .filter((each) => each.kind === 'subscribe')
-        // A client calls only `onGap`. It ignores the other handlers by itself.
-        .filter(({ onGap }) => onGap !== undefined || !isClient(node))
         .map(({ topic, key, property, onGap }) =>
           node.subscribe(topic, key, handler(property), {
             onGap: onGap === undefined ? undefined : handler(onGap),

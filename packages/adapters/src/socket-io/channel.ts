@@ -1,5 +1,4 @@
 import { type Node, NodosumError } from 'nodosum'
-import { isClient } from '../is-client.ts'
 import type { Reporter } from '../reporter.ts'
 import { type TravelsAlone, travelsAloneOn } from './caller-headers.ts'
 import { announcesMore, Reassembler } from './fragments.ts'
@@ -65,7 +64,8 @@ export class Channel {
       { onGap: (gap) => reporter.gap(gap) },
     )
     this.#fixedRecipients = subscribing.then(() => {
-      if (isClient(node)) {
+      // A client is not among the members.
+      if (!node.members().some(({ nodeId }) => nodeId === node.id)) {
         const message = 'a client node receives no Socket.IO replies; make this call on a server'
         throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
       }

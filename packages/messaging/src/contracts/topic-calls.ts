@@ -67,7 +67,7 @@ export interface TopicCalls extends PublishCall {
   /**
    * Subscribes to a topic. Whatever is published after this call has resolved arrives once and in its
    * publisher's order, or `onGap` is called afterwards. Without a handler, resolves with an async iterator.
-   * A client receives no messages: it gets a gap every second, so its handler needs `onGap`.
+   * A client receives no messages: it gets a gap every second instead.
    *
    * @param key the parts to match; an omitted part matches anything
    * @throws `CONFIG_INVALID`, `ACL_DENIED`, `CANCELLED`, `LIMIT_PENDING`, `SHUT_DOWN`

@@ -87,11 +87,6 @@ export class Subscriber {
       const message = `this node has ${subscriptionsMax} subscriptions; close those that are no longer used`
       throw new NodosumError('ERR_NODOSUM_LIMIT_PENDING', message)
     }
-    if (this.#isClient && typeof third === 'function' && onGap === undefined) {
-      throw invalid(
-        `a client receives no messages, so the handler of ${method.application}.${method.name} would never run; pass onGap, which a client calls instead, or subscribe only on servers`,
-      )
-    }
     // Access rules have nothing to withhold from a client.
     const topic = this.#isClient ? this.#topics.of(method) : this.#topics.admit('subscribe', method)
     const { subscriptions, ready, linger } = this.#announced.get(topic.id) ?? this.#announce(topic)
