@@ -6,7 +6,6 @@ import {
   checkCallOptions,
   checkFunction,
 } from '@nodosum/kernel/options/internal'
-import { invalid } from '../base/failure.ts'
 import type { TopicMethod } from '../contracts/method.ts'
 import type { Gap, LossReason, SubscribeOptions, Subscription } from '../contracts/topic-calls.ts'
 import { parseKey } from '../contracts/topic-key.ts'
