@@ -166,7 +166,9 @@ export interface NodeOptions {
    * node joins.
    */
   readonly applications?: readonly Implementation[] | undefined
-  /** The contracts whose jobs subscribe to events. Give every process the same list, whatever it implements. */
+  /**
+   * The contracts whose jobs subscribe to events. Give every process the same list, whatever it implements.
+   */
   readonly subscribers?: readonly SubscribingContract[] | undefined
   /**
    * Functions (call, next) that run around every handler of requests, messages, jobs, streams and schedules,
