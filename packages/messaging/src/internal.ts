@@ -2,6 +2,7 @@
 
 // For `@nodosum/jobs`, which builds on this package.
 export { Application } from './application/application.ts'
+export { type Emitted, emitCall, emitter } from './application/emit.ts'
 export { Lane } from './application/lane.ts'
 export { type TransactionBinder, withBoundTransaction } from './base/bind-transaction.ts'
 export { checkJobOptions } from './base/bullmq-options.ts'
@@ -62,7 +63,6 @@ export {
 export type { GivenKey, JobKey, KeyedWork, OnMocked, ScopedKey } from './base/stored-keys.ts'
 export { groupOf, isRule, keyOf, otherGroup, type Target, targetWithKey } from './base/target.ts'
 export { ownOptionsOf, withGuarantee } from './contracts/declared-guarantee.ts'
-export { type Emitted, emitCall, emitter } from './contracts/emit.ts'
 export {
   type EnqueueCalls,
   type Enqueued,

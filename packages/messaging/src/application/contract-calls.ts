@@ -11,7 +11,6 @@ import type { Target } from '../base/target.ts'
 import { ContractError, withDeclaration } from '../contracts/contract-error.ts'
 import { ownOptionsOf, withGuarantee } from '../contracts/declared-guarantee.ts'
 import type { ErrorSchemas } from '../contracts/definitions.ts'
-import { emitCall, emitter } from '../contracts/emit.ts'
 import {
   type EnqueueCalls,
   type Enqueued,
@@ -40,6 +39,7 @@ import type { Environment } from '../environment/environment.ts'
 import type { RequestContract, Waiting } from '../request/request-call.ts'
 import type { StreamCall } from '../request/stream-call.ts'
 import type { Application } from './application.ts'
+import { emitCall, emitter } from './emit.ts'
 import type { Lane } from './lane.ts'
 
 /** The default target: any ready member, chosen again for each attempt. */

@@ -6,16 +6,16 @@ import { copiedOptions } from '../base/copied-options.ts'
 import { EventBatch } from '../base/event-batch.ts'
 import { invalid } from '../base/failure.ts'
 import type { JobTicket } from '../base/stored-call.ts'
-import type { OutgoingChain } from '../middleware/outgoing-middleware.ts'
 import {
   type EmitOptions,
   type EnqueueCalls,
   type Enqueued,
   enqueueOptions,
-} from './enqueue-call.ts'
-import { type EventDefinition, isEvent } from './event.ts'
-import type { JobMethod } from './method.ts'
-import type { Subscribers } from './subscribers.ts'
+} from '../contracts/enqueue-call.ts'
+import { type EventDefinition, isEvent } from '../contracts/event.ts'
+import type { JobMethod } from '../contracts/method.ts'
+import type { Subscribers } from '../contracts/subscribers.ts'
+import type { OutgoingChain } from '../middleware/outgoing-middleware.ts'
 
 export const emitCall = 'emit(event, payload, options)'
 
