@@ -55,8 +55,11 @@ export function emitter(dependencies: EmitDependencies): EnqueueCalls['emit'] {
   }
 
   return async (event, payload, given) => {
-    if (!isEvent(event))
-      throw invalid(`${emitCall} expects the result of event(), not ${described(event)}`)
+    if (!isEvent(event)) {
+      const { application, name } = Object(event) as Partial<JobMethod>
+      const what = application ? `the method ${application}.${name}` : described(event)
+      throw invalid(`${emitCall} expects the result of event(), not ${what}`)
+    }
     checkJobOptions(emitCall, given, emitOptions)
     const options = copiedOptions(given ?? {})
     const jobs = subscribers.of(event)

@@ -269,6 +269,7 @@ export function checkContractCall(
   const { call, kind, known } = contractCalls[name]
   const { kind: given, application } = (method ?? {}) as { kind?: unknown; application?: unknown }
   if (typeof application !== 'string') {
+    if (given === 'event') throw invalid(`${call} expects a contract method; pass an event to emit`)
     const what = given === undefined ? described(method) : `a definition without a contract`
     throw invalid(`${call} expects a contract method, such as shop.reserve, not ${what}`)
   }
