@@ -11,10 +11,23 @@ interface RefusedCall {
   readonly key?: unknown
 }
 
-/** Tells an adapter that middleware has thrown before `next()` reached the handler or call. */
+/** The labels that an adapter's subscription wants. It may get messages with other labels too. */
+export interface WantedLabels {
+  /** Takes effect at once. Each call needs its own `delete`. */
+  add(label: string): void
+  delete(label: string): void
+  /** Reports that the adapter had no use for a labelled message of this node. */
+  unwanted(from: string): void
+}
+
+/** The listeners tell an adapter that middleware has thrown before `next()` reached the handler or call. */
 export interface AdapterMark {
   readonly onIncomingRefusal?: (cause: unknown, call: RefusedCall) => void
   readonly onOutgoingRefusal?: (cause: unknown) => void
+  /** Returns the labels of a message that is being published, or undefined if it is for every subscriber. */
+  readonly labelsOf?: (key: unknown, payload: unknown) => readonly string[] | undefined
+  /** Narrows each subscription to the topic as it opens, before its first message. It starts with no labels. */
+  readonly narrow?: (labels: WantedLabels) => void
 }
 
 export function adapterMarkOf(holder: object | undefined): AdapterMark | undefined {
