@@ -87,6 +87,7 @@ export { invariant, unreachable } from './core/invariant.ts'
 export { JobOffers } from './core/job-offers.ts'
 export { type LogEvent, logEvents } from './core/log-events.ts'
 export { LogThrottle } from './core/log-throttle.ts'
+export { type LoopMeter, loopMeterOf, type MeteredTimer } from './core/loop-meter.ts'
 export {
   isApplicationId,
   isClusterName,
