@@ -55,6 +55,19 @@ it('plans the insert, poll, claim, key check and ack once', async () => {
   expect(rowCount).toBe(5)
 })
 
+it('plans the poll once beside a large backlog', async () => {
+  const { owner, pool, table, store, add } = await shop()
+  await add('job')
+  await owner.query(`INSERT INTO ${table} OVERRIDING SYSTEM VALUE
+    SELECT (jsonb_populate_record(job, jsonb_build_object('position', position + n, 'id', 'job ' || n))).*
+    FROM ${table} AS job, generate_series(1, 40000) AS n; ANALYZE ${table}`)
+  for (let polls = 0; polls < 30; polls++) await store.queues?.poll(nowMs)
+  const { rows } = await pool.query(
+    'SELECT max(custom_plans)::int AS plans FROM pg_prepared_statements',
+  )
+  expect(rows[0].plans).toBe(5)
+})
+
 it('stores a batch of alike jobs like single ones, and sends their envelope once', async () => {
   const { owner, pool, table, store } = await shop()
   let copies = 0

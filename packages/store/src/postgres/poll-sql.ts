@@ -22,7 +22,9 @@ export function pollSql(schema: string, features: SchemaFeatures): PollSql {
   const sequence = `pg_get_serial_sequence('${messages}', 'position')`
   const first = (column: string, condition: string): string =>
     `(SELECT ${column} FROM ${messages} WHERE ${condition} ORDER BY ${column} LIMIT 1)`
-  const dueSoon = 'cluster = $1 AND due_ms > 0 AND due_ms BETWEEN $2::bigint AND $3::bigint'
+  // With visible times, a plan for each run looks cheaper beside a backlog, so the server would never cache one.
+  const inWindow = 'BETWEEN (SELECT $2::bigint) AND (SELECT $3::bigint)'
+  const dueSoon = `cluster = $1 AND due_ms > 0 AND due_ms ${inWindow}`
   // These come with each poll, so that an idle node needs no further statement.
   const pausesAndTick = `,
     (SELECT string_agg(name, ',') FROM (SELECT name FROM ${schema}.job_records, ${inIndexOrder}
@@ -36,7 +38,7 @@ export function pollSql(schema: string, features: SchemaFeatures): PollSql {
       CASE WHEN has_sequence_privilege(${sequence}, 'SELECT, USAGE') THEN pg_sequence_last_value(${sequence}::regclass)
         ELSE (SELECT max(position) FROM ${rows}) END AS newest,
       least((SELECT min(due_ms) FROM soon), ${first('due_ms', "cluster = '' AND due_ms > 0")}, ${alsoDue},
-        ${first('expires_ms', `${expiring} AND expires_ms BETWEEN $2::bigint AND $3::bigint`)}) AS due,
+        ${first('expires_ms', `${expiring} AND expires_ms ${inWindow}`)}) AS due,
       (SELECT string_agg(position::text, ',') FROM soon) AS soon,
       ${planGenerationSql(messages)} AS plans ${hasRecords ? pausesAndTick : ''} ${hasGroupIndex ? blocked : ''})`
   const head = (after: string, rank = '1'): string => `(
