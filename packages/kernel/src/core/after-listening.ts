@@ -1,7 +1,5 @@
 import type { Scheduler, TimerHandle } from './clock.ts'
-
-/** If a timer fires more than this late, the event loop is lagging and sockets may hold unread data. */
-const lateMsMax = 100
+import { blockedAfterMs, loopMeterOf } from './loop-meter.ts'
 
 /** Share of event loop lag that counts toward a timeout. Above 0, so a busy process still times out. */
 const busyShare = 1 / 4
@@ -16,7 +14,7 @@ const steps = 4
  * @param tookMs the time that actually passed
  */
 export function listenedMs(delayMs: number, tookMs: number): number {
-  return tookMs - delayMs > lateMsMax ? delayMs * busyShare : tookMs
+  return tookMs - delayMs > blockedAfterMs ? delayMs * busyShare : tookMs
 }
 
 /** Like `scheduler.after`, but discounts time in which the event loop lagged; see {@link listenedMs}. */
@@ -27,9 +25,9 @@ export function afterListening(
 ): TimerHandle {
   const stepMs = Math.ceil(delayMs / steps)
   const wait = (leftMs: number): TimerHandle => {
-    const sinceMs = scheduler.nowMs()
-    return scheduler.after(Math.min(stepMs, leftMs), () => {
-      const restMs = leftMs - listenedMs(stepMs, scheduler.nowMs() - sinceMs)
+    const waitMs = Math.min(stepMs, leftMs)
+    return loopMeterOf(scheduler).after(waitMs, (lateMs) => {
+      const restMs = leftMs - listenedMs(stepMs, waitMs + lateMs)
       if (restMs < 1) run()
       else timer = wait(restMs)
     })

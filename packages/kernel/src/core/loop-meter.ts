@@ -29,25 +29,25 @@ export function loopMeterOf(scheduler: Scheduler): LoopMeter {
 export class LoopMeter {
   readonly #scheduler: Scheduler
   readonly #pending = new Set<MeteredTimer>()
-  #sampledMs: number
-  #sampledBusyMs: number
-  /** The start of a block that has ended, until the sockets have been read. */
-  #unreadSinceMs = Number.POSITIVE_INFINITY
+  #sampledMs = 0
+  #sampledBusyMs = 0
+  /** When the blocks began after which the sockets have yet to be read, oldest first. */
+  readonly #unreadSinceMs: number[] = []
+  readonly #watches = new Set<TimerHandle>()
 
   constructor(scheduler: Scheduler) {
     this.#scheduler = scheduler
-    this.#sampledMs = scheduler.nowMs()
-    this.#sampledBusyMs = busyMsOf(scheduler, this.#sampledMs)
   }
 
   /** For how long, up to now, the sockets may have gone unread. It errs upward, and needs a running `watch`. */
   unreadMs(): number {
     const nowMs = this.#scheduler.nowMs()
-    // A late timer does not say when the block began, so it may have been right after the last sample.
-    const sinceSampleMs = this.#pending.values().some(({ lateMs }) => lateMs > blockedAfterMs)
-      ? nowMs - this.#sampledMs
-      : busyMsOf(this.#scheduler, nowMs) - this.#sampledBusyMs
-    return Math.max(0, sinceSampleMs, nowMs - this.#unreadSinceMs)
+    const isLate = [...this.#pending].some(({ lateMs }) => lateMs > blockedAfterMs)
+    return Math.max(
+      0,
+      this.#sinceSampleMs(nowMs, isLate),
+      nowMs - (this.#unreadSinceMs[0] ?? nowMs),
+    )
   }
 
   /** Keeps `unreadMs` accurate. A quiet loop is sampled on the shared timer, and a busy one is awake anyway. */
@@ -59,8 +59,16 @@ export class LoopMeter {
         timer = wait(isBusy ? resolutionMs : 1_000)
       })
     }
+    const watch = {
+      cancel: () => {
+        this.#watches.delete(watch)
+        timer.cancel()
+      },
+    }
+    if (this.#watches.size === 0) this.#sample(false)
+    this.#watches.add(watch)
     let timer = wait(1_000)
-    return { cancel: () => timer.cancel() }
+    return watch
   }
 
   /** Like `scheduler.after`, and tells the callback how late it is. */
@@ -88,8 +96,8 @@ export class LoopMeter {
     const dueMs = scheduler.nowMs() + delayMs
     const fire = (): void => {
       const { lateMs } = metered
-      this.#sample()
       pending.delete(metered)
+      if (this.#watches.size > 0) this.#sample(lateMs > blockedAfterMs)
       run(lateMs)
     }
     const timer = isCoarse ? afterCoarse(scheduler, delayMs, fire) : scheduler.after(delayMs, fire)
@@ -106,15 +114,19 @@ export class LoopMeter {
     return metered
   }
 
-  #sample(): void {
-    const unreadMs = this.unreadMs()
-    this.#sampledMs = this.#scheduler.nowMs()
-    this.#sampledBusyMs = busyMsOf(this.#scheduler, this.#sampledMs)
-    if (unreadMs <= resolutionMs || Number.isFinite(this.#unreadSinceMs)) return
+  /** A late timer does not say when the block began, so it may have been right after the last sample. */
+  #sinceSampleMs(nowMs: number, isLate: boolean): number {
+    return isLate ? nowMs - this.#sampledMs : busyMsOf(this.#scheduler, nowMs) - this.#sampledBusyMs
+  }
+
+  #sample(isLate: boolean): void {
+    const nowMs = this.#scheduler.nowMs()
+    const blockedMs = this.#sinceSampleMs(nowMs, isLate)
+    this.#sampledMs = nowMs
+    this.#sampledBusyMs = busyMsOf(this.#scheduler, nowMs)
+    if (blockedMs <= resolutionMs || this.#watches.size === 0) return
     // Timers run before sockets are read, so the callbacks of that read must still learn of the block.
-    this.#unreadSinceMs = this.#sampledMs - unreadMs
-    this.#scheduler.immediate(() => {
-      this.#unreadSinceMs = Number.POSITIVE_INFINITY
-    })
+    this.#unreadSinceMs.push(nowMs - blockedMs)
+    this.#scheduler.immediate(() => this.#unreadSinceMs.shift())
   }
 }

@@ -1,9 +1,10 @@
 import type { Scheduler, TimerHandle } from './clock.ts'
+import { blockedAfterMs, loopMeterOf, type MeteredTimer } from './loop-meter.ts'
 
 const tickMs = 100
 
-/** A longer gap between two ticks counts as this much. It is above 0, so that a busy process still times out. */
-const gapMsMax = 2 * tickMs
+/** The start of each block still counts as time, so that a busy process times out in the end. */
+const leftOutMs = (lateMs: number): number => Math.max(0, lateMs - blockedAfterMs)
 
 /**
  * A clock for the deadlines of a start, which stops while the event loop is blocked. An application that is
@@ -13,19 +14,19 @@ const gapMsMax = 2 * tickMs
  */
 export class UnblockedClock {
   readonly #scheduler: Scheduler
-  #tickedMs: number
   #blockedMs = 0
-  #timer: TimerHandle
+  readonly #timer: MeteredTimer
 
   constructor(scheduler: Scheduler) {
     this.#scheduler = scheduler
-    this.#tickedMs = scheduler.nowMs()
-    this.#timer = scheduler.after(tickMs, () => this.#tick())
+    this.#timer = loopMeterOf(scheduler).every(tickMs, (lateMs) => {
+      this.#blockedMs += leftOutMs(lateMs)
+    })
   }
 
   /** The time that this clock has left out so far. */
   get blockedMs(): number {
-    return this.#blockedMs + Math.max(0, this.#scheduler.nowMs() - this.#tickedMs - gapMsMax)
+    return this.#blockedMs + leftOutMs(this.#timer.lateMs)
   }
 
   nowMs(): number {
@@ -46,11 +47,5 @@ export class UnblockedClock {
 
   stop(): void {
     this.#timer.cancel()
-  }
-
-  #tick(): void {
-    this.#blockedMs = this.blockedMs
-    this.#tickedMs = this.#scheduler.nowMs()
-    this.#timer = this.#scheduler.after(tickMs, () => this.#tick())
   }
 }
