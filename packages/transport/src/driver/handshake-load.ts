@@ -1,4 +1,5 @@
-import type { Scheduler, TimerHandle } from '@nodosum/kernel'
+import type { Scheduler } from '@nodosum/kernel'
+import { loopMeterOf, type MeteredTimer } from '@nodosum/kernel/internal'
 
 /** Incoming handshakes that may always be in progress. With 5 % of a core they complete within 2 s. */
 const alwaysAdmitted = 8
@@ -16,8 +17,7 @@ const lagLimitMs = 500
 export class HandshakeLoad {
   readonly #scheduler: Scheduler
   #inProgress = 0
-  #timer: TimerHandle | null = null
-  #dueMs = 0
+  #timer: MeteredTimer | null = null
   /** Grows by the lateness of each late sample, and shrinks while samples are punctual. */
   #lagMs = 0
 
@@ -32,13 +32,16 @@ export class HandshakeLoad {
 
   /** Whether a new handshake should be rejected. */
   get isOverloaded(): boolean {
-    if (!this.isBurst) return false
-    return this.#lagMs + Math.max(0, this.#scheduler.nowMs() - this.#dueMs) >= lagLimitMs
+    return this.#timer !== null && this.#lagMs + this.#timer.lateMs >= lagLimitMs
   }
 
   started(): void {
     this.#inProgress += 1
-    if (this.#inProgress === alwaysAdmitted) this.#sample()
+    if (this.#inProgress !== alwaysAdmitted) return
+    this.#timer = loopMeterOf(this.#scheduler).every(sampleMs, (lateMs) => {
+      const changeMs = lateMs > punctualMs ? lateMs : -sampleMs
+      this.#lagMs = Math.min(Math.max(0, this.#lagMs + changeMs), 2 * lagLimitMs)
+    })
   }
 
   /** Records that a handshake has completed or failed. Call it once for each `started`. */
@@ -48,15 +51,5 @@ export class HandshakeLoad {
     this.#timer?.cancel()
     this.#timer = null
     this.#lagMs = 0
-  }
-
-  #sample(): void {
-    this.#dueMs = this.#scheduler.nowMs() + sampleMs
-    this.#timer = this.#scheduler.after(sampleMs, () => {
-      const lateMs = this.#scheduler.nowMs() - this.#dueMs
-      const changeMs = lateMs > punctualMs ? lateMs : -sampleMs
-      this.#lagMs = Math.min(Math.max(0, this.#lagMs + changeMs), 2 * lagLimitMs)
-      this.#sample()
-    })
   }
 }

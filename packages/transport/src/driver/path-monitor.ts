@@ -1,4 +1,5 @@
 import type { ConnectionStats, Scheduler, TimerHandle } from '@nodosum/kernel'
+import { loopMeterOf } from '@nodosum/kernel/internal'
 import type { TransportKind } from '../core/dial-plan.ts'
 import { MovePacer } from '../core/move-limits.ts'
 import { SteadyUse } from '../core/steady-use.ts'
@@ -139,7 +140,6 @@ export class PathMonitor {
   readonly #watched = new Set<SampledPath>()
   readonly #pacer: MovePacer
   #timer: TimerHandle | null = null
-  #tickedMs = 0
   #reportedMs = 0
   #offeredMs = Number.NEGATIVE_INFINITY
   #lagMs = 0
@@ -226,17 +226,13 @@ export class PathMonitor {
       this.#socketDrops ??= this.#dependencies.socketDrops()
     }
     if (this.#timer !== null) return
-    this.#tickedMs = nowMs
     this.#reportedMs = nowMs
-    this.#timer = this.#dependencies.scheduler.after(lagTimerMs, this.#tick)
+    this.#timer = loopMeterOf(this.#dependencies.scheduler).every(lagTimerMs, this.#tick)
   }
 
-  readonly #tick = (): void => {
-    const { scheduler } = this.#dependencies
-    const nowMs = scheduler.nowMs()
-    this.#timer = scheduler.after(lagTimerMs, this.#tick)
-    this.#lagMs = Math.max(this.#lagMs, nowMs - this.#tickedMs - lagTimerMs)
-    this.#tickedMs = nowMs
+  readonly #tick = (lateMs: number): void => {
+    const nowMs = this.#dependencies.scheduler.nowMs()
+    this.#lagMs = Math.max(this.#lagMs, lateMs)
     for (const path of this.#watched) {
       const isOver = nowMs > path.relevantMs + path.choice.watchMs
       if (path.pooled.state === 'closing' || isOver) this.#watched.delete(path)

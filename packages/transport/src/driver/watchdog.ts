@@ -5,7 +5,7 @@ import {
   type Scheduler,
   type TimerHandle,
 } from '@nodosum/kernel'
-import { listenedMs } from '@nodosum/kernel/internal'
+import { listenedMs, loopMeterOf } from '@nodosum/kernel/internal'
 import type { PoolSettings } from '../options.ts'
 import type { PoolCounters } from './pool-snapshot.ts'
 import type { PooledConnection } from './pooled-connection.ts'
@@ -109,25 +109,24 @@ export class Watchdog {
   #schedule(probe: Probe): void {
     const { scheduler, settings } = this.#dependencies
     const intervalMs = Math.min(settings.probeTimeoutMs, settings.stallTimeoutMs) / pollsPerProbe
-    const sinceMs = scheduler.nowMs()
-    probe.timer = scheduler.after(intervalMs, () =>
-      this.#poll(probe, intervalMs, scheduler.nowMs() - sinceMs),
+    probe.timer = loopMeterOf(scheduler).after(intervalMs, (lateMs) =>
+      this.#poll(probe, intervalMs, lateMs),
     )
   }
 
-  #poll(probe: Probe, intervalMs: number, tookMs: number): void {
+  #poll(probe: Probe, intervalMs: number, lateMs: number): void {
     const { pooled, doubt } = probe
     const { watch, abandon } = this.#dependencies
     if (pooled.state === 'closing') return this.#end(probe)
     if (progressOf(pooled, doubt) !== probe.progress) return this.#answered(probe)
     // Most pings are answered before the first poll, and then need no TCP probe.
-    if (probe.watch !== undefined) probe.watch?.advance(listenedMs(intervalMs, tookMs))
+    if (probe.watch !== undefined) probe.watch?.advance(listenedMs(intervalMs, intervalMs + lateMs))
     else probe.watch = pooled.peer === null ? null : watch(pooled.peer, this.#isRecovering(pooled))
     if (probe.watch?.explainsSilence === true) this.#recordBusy(probe, intervalMs)
     else if (probe.graceMs > 0 && probe.watch?.isAnswered === true && !this.#hasRecovered(probe))
       probe.graceMs -= intervalMs
     // Do not count an interval in which the event loop was blocked: a reply may still be unread.
-    else if (tookMs <= 2 * intervalMs) probe.silentMs += intervalMs
+    else if (lateMs <= intervalMs) probe.silentMs += intervalMs
     const limitMs = this.#limitMs(probe)
     if (probe.silentMs < limitMs) return this.#schedule(probe)
     this.#end(probe)
