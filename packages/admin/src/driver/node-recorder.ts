@@ -1,4 +1,5 @@
 import type { Scheduler, TimerHandle } from '@nodosum/kernel'
+import { loopMeterOf } from '@nodosum/kernel/internal'
 import { EventRing } from '../core/event-ring.ts'
 import { eventText, handlerFailureText } from '../core/event-text.ts'
 import { LinkHistory } from '../core/link-history.ts'
@@ -235,9 +236,8 @@ export class NodeRecorder {
   #sampleNext(): void {
     // Add 5 ms, because timers may fire early relative to the wall clock.
     const waitMs = 1_005 - (this.#deps.scheduler.wallMs() % 1_000)
-    const dueMs = this.#deps.scheduler.nowMs() + waitMs
-    this.#timer = this.#deps.scheduler.after(waitMs, () => {
-      this.#pausedMs = this.#deps.scheduler.nowMs() - dueMs
+    this.#timer = loopMeterOf(this.#deps.scheduler).after(waitMs, (lateMs) => {
+      this.#pausedMs = lateMs
       this.#sample()
       this.#sampleNext()
     })

@@ -1,4 +1,5 @@
 import type { Scheduler, TimerHandle } from '@nodosum/kernel'
+import { loopMeterOf } from '@nodosum/kernel/internal'
 import type { MembershipCore } from '../core/membership-core.ts'
 import { SuspendDetector } from './suspend-detector.ts'
 
@@ -29,7 +30,7 @@ export class ProtocolTimer {
     // Nothing is due after this node has left.
     if (!Number.isFinite(deadlineMs)) return
     this.#dueMs = Math.max(this.#nowMs + 1, deadlineMs)
-    this.#timer = this.#scheduler.after(this.#dueMs - this.#nowMs, this.#tick)
+    this.#timer = loopMeterOf(this.#scheduler).after(this.#dueMs - this.#nowMs, this.#tick)
   }
 
   close(): void {
@@ -41,12 +42,12 @@ export class ProtocolTimer {
     return this.#scheduler.nowMs()
   }
 
-  readonly #tick = (): void => {
+  readonly #tick = (lateMs: number): void => {
     this.#timer = null
     const sleptMs = this.#sleep.sleptMs()
     if (sleptMs > 0) this.#core.slept(this.#nowMs, sleptMs)
     // Use this tick's lateness as the event loop delay; ticks are frequent enough for that.
-    this.#core.loopDelayed(this.#nowMs - this.#dueMs)
+    this.#core.loopDelayed(lateMs)
     // Node runs timers before it polls sockets, so defer the tick until pending acks have been read.
     this.#scheduler.immediate(() => {
       if (this.#closed) return

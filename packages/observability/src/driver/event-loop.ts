@@ -1,9 +1,11 @@
-import { afterCoarse, type HealthCheck, type Scheduler, type TimerHandle } from '@nodosum/kernel'
+import type { HealthCheck, Scheduler } from '@nodosum/kernel'
 import {
   Histogram,
   type HistogramSnapshot,
   healthCheck,
   latencyBoundsMs,
+  loopMeterOf,
+  type MeteredTimer,
 } from '@nodosum/kernel/internal'
 
 const intervalMs = 1_000
@@ -27,8 +29,7 @@ interface Pause {
 /** Measures event loop lag with one timer per second. */
 export class EventLoopWatch {
   readonly #scheduler: Scheduler
-  #timer: TimerHandle | null = null
-  #dueMs = 0
+  readonly #timer: MeteredTimer
   #runningSinceMs: number
   #pause: Pause | null = null
   readonly #lagMs = new Histogram(latencyBoundsMs)
@@ -36,7 +37,7 @@ export class EventLoopWatch {
   constructor(scheduler: Scheduler) {
     this.#scheduler = scheduler
     this.#runningSinceMs = scheduler.nowMs()
-    this.#arm()
+    this.#timer = loopMeterOf(scheduler).every(intervalMs, (lateMs) => this.#tick(lateMs))
   }
 
   /** Returns the health check, which is degraded for a minute after a long event loop pause. */
@@ -61,8 +62,10 @@ export class EventLoopWatch {
 
   /** Whether the event loop is stuck, and since when. Only code within the blocking turn can see `true`. */
   get state(): { readonly isStuck: boolean; readonly since: Date } {
-    const isStuck = this.#timer !== null && this.#scheduler.nowMs() - this.#dueMs >= stuckMs
-    return { isStuck, since: this.#toDate(isStuck ? this.#dueMs : this.#runningSinceMs) }
+    const { lateMs } = this.#timer
+    const isStuck = lateMs >= stuckMs
+    const sinceMs = isStuck ? this.#scheduler.nowMs() - lateMs : this.#runningSinceMs
+    return { isStuck, since: this.#toDate(sinceMs) }
   }
 
   /** A histogram of event loop lag, sampled once a second. */
@@ -71,29 +74,21 @@ export class EventLoopWatch {
   }
 
   close(): void {
-    this.#timer?.cancel()
-    this.#timer = null
+    this.#timer.cancel()
   }
 
   #toDate(atMs: number): Date {
     return new Date(this.#scheduler.wallMs() + atMs - this.#scheduler.nowMs())
   }
 
-  #arm(): void {
-    this.#dueMs = this.#scheduler.nowMs() + intervalMs
-    this.#timer = afterCoarse(this.#scheduler, intervalMs, () => this.#tick())
-  }
-
-  #tick(): void {
+  #tick(lastedMs: number): void {
     const nowMs = this.#scheduler.nowMs()
-    const lastedMs = nowMs - this.#dueMs
-    this.#lagMs.add(Math.max(0, lastedMs))
+    this.#lagMs.add(lastedMs)
     if (lastedMs >= longPauseMs) {
       const last = this.#pause
-      const isRepeat = last !== null && this.#dueMs - last.endedMs < pauseReportedMs
+      const isRepeat = last !== null && nowMs - lastedMs - last.endedMs < pauseReportedMs
       this.#pause = { lastedMs, endedMs: nowMs, inARow: isRepeat ? last.inARow + 1 : 1 }
     }
     if (lastedMs >= stuckMs) this.#runningSinceMs = nowMs
-    this.#arm()
   }
 }
