@@ -20,13 +20,16 @@ it('sixteen nodes call each other over their connections to four hubs, and are h
   expect(warnings).toEqual([])
 })
 
-it('sessions open through the hubs before any call, up to connectAheadMax', async () => {
-  const routesWith = async (connectAheadMax: number) => {
-    const { spokes } = await hubCluster(8, () => ({ connectAheadMax }))
-    return spokes.reduce((sum, node) => sum + hubsOf(node).routes.length, 0)
-  }
-  expect(await routesWith(128)).toBeGreaterThan(10)
-  expect(await routesWith(0)).toBeLessThan(5)
+it('no session opens ahead, and a first call waits for no new connection', async () => {
+  const { cluster, spokes, pay, connections } = await hubCluster(8)
+  expect(spokes.reduce((sum, node) => sum + hubsOf(node).routes.length, 0)).toBeLessThan(5)
+  const [a] = spokes
+  const b = spokes.find((node) => node !== a && viaOf(a, node) === undefined) as Node
+  const [before, startMs] = [connections(), cluster.scheduler.nowMs()]
+  await cluster.run(pay(a, b, 0))
+  // Two round trips of four hops, each of 1 ms of virtual time.
+  expect(cluster.scheduler.nowMs() - startMs).toBeLessThanOrEqual(10)
+  expect([connections(), viaOf(a, b)]).toEqual([before, expect.any(String)])
 })
 
 it('a hub forwards nothing for pairs that are idle', async () => {

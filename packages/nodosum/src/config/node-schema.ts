@@ -194,7 +194,7 @@ const table = defineOptions({
         min: 0,
         max: 10_000,
         description:
-          'Clusters up to this size connect all nodes in the background, before the first call. Larger ones connect on first use, which can fail calls while the cluster is cold. Raise it if every node calls every other and a deploy exceeds it, or use hubs. Lower limits on connections take precedence.',
+          'Clusters up to this size connect all nodes in the background, before the first call. Larger ones connect on first use, which can fail calls while the cluster is cold. Raise it if every node calls every other and a deploy exceeds it, or use hubs, whose sessions open on first use. Lower limits on connections take precedence.',
       }),
       client: z
         .boolean()

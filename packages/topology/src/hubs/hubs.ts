@@ -207,13 +207,11 @@ export class Hubs {
   }
 
   /**
-   * Whether a session with this member may be opened before its first call. Links to hubs have their own pace, and the
-   * idle sessions of a lost hub wait for their next call.
+   * Whether a session with this member may be opened before its first call. Links to hubs have their own pace, and a
+   * session through a hub needs no TLS handshake.
    */
   mayOpenAhead(peer: NodeId): boolean {
-    return (
-      !this.#manages(peer) || (this.isBehindHub(peer) && this.#deps.sessions.get(peer) === null)
-    )
+    return !this.#manages(peer)
   }
 
   /** Whether a quiet session with this member runs through a hub. */

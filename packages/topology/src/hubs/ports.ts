@@ -46,7 +46,6 @@ export interface HubRoute {
 export interface HubSessions {
   /** @internal */
   addRoute(route: HubRoute): void
-  get(peer: NodeId): HubSession | null
   ensure(peer: NodeId): Promise<HubSession>
   sessions(): Iterable<HubSession>
   moveTo(session: HubSession, connection: SessionConnection): Promise<boolean>
