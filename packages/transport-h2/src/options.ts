@@ -66,7 +66,7 @@ export const h2Options: OptionTable<H2Settings> = defineOptions({
       min: 250,
       max: 200_000,
       description:
-        'Interval between pings on a silent connection. At most half of idleTimeoutMs, so that one late reply does not end the connection. Without it and idleTimeoutMs, a node pings all its silent connections together, every 20 s, which takes less CPU time. With only idleTimeoutMs, or without a node, it is a quarter of the idle timeout, and at most 10 s.',
+        'Interval between pings on a silent connection. At most half of idleTimeoutMs, so that one late reply does not end the connection. Without it and idleTimeoutMs, a node uses TCP keep-alives between members with no proxy or NAT between them, and pings its other silent connections together, every 20 s. That takes less CPU time. With only idleTimeoutMs, or without a node, it is a quarter of the idle timeout, and at most 10 s.',
     }).optional(),
     connectTimeoutMs: duration({
       default: 5_000,

@@ -48,7 +48,7 @@ export interface EngineSession {
   /** Opens a stream; dialer only. Returns null when the session cannot open any more. */
   request(path: string): OpenedStream | null
   /** Returns false, and never calls back, when too many pings are outstanding or the session is closed. */
-  ping(answered: (error: Error | null, roundTripMs: number) => void): boolean
+  ping(answered: (error: Error | null, roundTripMs: number) => void, payload?: Uint8Array): boolean
   /** Sends GOAWAY with these bytes. The session stays open until it is destroyed. */
   goaway(opaque: Uint8Array): void
   /** Closes the session and all its streams, sending only what can be sent immediately. */
@@ -60,6 +60,8 @@ export interface SessionEvents {
   requested(stream: RequestedStream, path: string): void
   /** The peer reset a request before it could be handled. */
   withdrawn(): void
+  /** The peer sent a ping with these 8 bytes. It has been answered. */
+  pinged(payload: Uint8Array): void
   /** The peer sent GOAWAY with this opaque data. */
   closeMessage(opaque: Uint8Array | undefined): void
   /** HTTP/2 itself has ended the session, for example after a protocol error by the peer. */
@@ -89,6 +91,10 @@ export interface Link {
   startSession(events: SessionEvents): EngineSession
   /** Reads from the socket even if a write to it is unfinished or has failed. Returns true if one is unfinished. */
   keepReading(): boolean
+  /** 8 bytes that stand for both addresses of the TCP socket, as this end sees them. Undefined over a byte stream. */
+  mark(): Uint8Array | undefined
+  /** Makes the kernel probe the peer after this much silence, and close the socket if it gets no answer. */
+  probeInKernel(afterMs: number): void
   /** Rejects the peer without starting a session: sends these bytes, then half-closes the socket. */
   refuse(bytes: Uint8Array): void
   /** Closes the socket immediately. */

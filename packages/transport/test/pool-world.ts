@@ -46,6 +46,9 @@ export class FakeConnection implements Connection {
   answersPings = true
   pings = 0
   keepAlives = 0
+  /** Whether the peer would agree to keep-alives by the kernel. */
+  acceptsKernel = true
+  hasKernelKeepAlive = false
   receivedBytes = 0
   sentPackets = 0
   lostPackets = 0
@@ -82,6 +85,11 @@ export class FakeConnection implements Connection {
 
   keepAlive(): boolean {
     this.keepAlives += 1
+    return true
+  }
+
+  offerKernelKeepAlive(): boolean {
+    this.hasKernelKeepAlive = this.acceptsKernel
     return true
   }
 

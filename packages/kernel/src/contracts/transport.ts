@@ -229,6 +229,15 @@ export interface Connection {
   // biome-ignore lint/suspicious/noConfusingVoidType: implementations that return nothing must still compile
   keepAlive?(): boolean | void
   /**
+   * Offers the peer, with the next ping, to leave the keep-alives to both kernels. They find a broken connection, but
+   * not a frozen process. Returns false if the transport cannot.
+   *
+   * @internal
+   */
+  offerKernelKeepAlive?(): boolean
+  /** Whether both ends have made that offer, and no proxy is between them. @internal */
+  readonly hasKernelKeepAlive?: boolean
+  /**
    * Closes gracefully: stops new streams and writes, waits up to `closeTimeoutMs` for the peer to receive
    * written data, then notifies the peer. Data that arrived is delivered before the peer sees the close.
    * Never rejects; repeated calls return the same promise and keep the first reason.

@@ -86,6 +86,7 @@ class NodeSession implements EngineSession {
     this.#client = client
     session.on('error', (error: Error) => events.failed(error))
     session.on('goaway', (_code, _lastStream, opaque?: Uint8Array) => events.closeMessage(opaque))
+    session.on('ping', (payload: Uint8Array) => events.pinged(payload))
     session.setLocalWindowSize(settings.connectionWindowBytes)
   }
 
@@ -104,15 +105,18 @@ class NodeSession implements EngineSession {
     return stream
   }
 
-  ping(answered: (error: Error | null, roundTripMs: number) => void): boolean {
+  ping(
+    answered: (error: Error | null, roundTripMs: number) => void,
+    payload?: Uint8Array,
+  ): boolean {
     if (this.#session.destroyed) return false
     let isSent = false
     // Node also calls back for a ping that it did not send: immediately when too many are outstanding, and on
     // the next tick when the session is closing.
-    isSent =
-      this.#session.ping((error: Error | null, roundTripMs: number) => {
-        if (isSent) answered(error, roundTripMs)
-      }) === true
+    const done = (error: Error | null, roundTripMs: number): void => {
+      if (isSent) answered(error, roundTripMs)
+    }
+    isSent = (payload ? this.#session.ping(payload, done) : this.#session.ping(done)) === true
     return isSent
   }
 

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type { TLSSocket } from 'node:tls'
@@ -97,6 +98,19 @@ export class TlsLink implements Link {
 
   keepReading(): boolean {
     return this.#readAhead?.keepReading() ?? false
+  }
+
+  mark(): Uint8Array | undefined {
+    const raw = this.#raw
+    if (!(raw instanceof Socket)) return undefined
+    const own = `${hostOf(raw.localAddress)} ${raw.localPort}`
+    const peers = `${hostOf(raw.remoteAddress)} ${raw.remotePort}`
+    const ends = this.#role === 'dialer' ? `${own} ${peers}` : `${peers} ${own}`
+    return createHash('sha256').update(ends).digest().subarray(0, 8)
+  }
+
+  probeInKernel(afterMs: number): void {
+    if (this.#raw instanceof Socket) this.#raw.setKeepAlive(true, afterMs)
   }
 
   refuse(bytes: Uint8Array): void {

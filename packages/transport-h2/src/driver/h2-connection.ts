@@ -55,6 +55,7 @@ import {
 } from './close-reason.ts'
 import { ControlStream } from './control-stream.ts'
 import { KeepAlive } from './keep-alive.ts'
+import { KernelKeepAlive } from './kernel-keep-alive.ts'
 import { checkPeer } from './peer-check.ts'
 import { Pinger } from './pinger.ts'
 import { StreamTable } from './stream-table.ts'
@@ -126,6 +127,7 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
   #session: EngineSession | null = null
   #control: ControlStream | null = null
   #keepAlive: KeepAlive | null = null
+  #kernelKeepAlive: KernelKeepAlive | null = null
   #writeWatch: WriteWatch | null = null
   /** The deadline of the current state: handshake, close or linger. */
   #timer: TimerHandle | null = null
@@ -212,7 +214,7 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
 
   ping(options: { readonly signal?: AbortSignal } = {}): Promise<number> {
     this.#writeWatch?.check()
-    return this.#pings.ping(options.signal)
+    return this.#pings.ping(options.signal, this.#kernelKeepAlive?.offered)
   }
 
   keepAlive(): boolean {
@@ -220,6 +222,14 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
     if (keepAliveMs !== undefined || idleTimeoutMs !== undefined) return false
     this.#keepAlive?.stop()
     return true
+  }
+
+  offerKernelKeepAlive(): boolean {
+    return this.#kernelKeepAlive?.offer() === true
+  }
+
+  get hasKernelKeepAlive(): boolean {
+    return this.#kernelKeepAlive?.isAgreed === true
   }
 
   traffic(): ConnectionTraffic {
@@ -286,6 +296,7 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
 
   linked(link: Link): void {
     this.#link = link
+    this.#kernelKeepAlive = new KernelKeepAlive(link, this.role)
   }
 
   accepted(): void {
@@ -339,6 +350,10 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
 
   withdrawn(): void {
     this.#violated('reset an HTTP/2 stream, which only the accepting end may do')
+  }
+
+  pinged(payload: Uint8Array): void {
+    this.#kernelKeepAlive?.pinged(payload)
   }
 
   closeMessage(opaque: Uint8Array | undefined): void {

@@ -25,7 +25,7 @@ export class Pinger {
     this.#session = session
   }
 
-  ping(signal?: AbortSignal): Promise<number> {
+  ping(signal?: AbortSignal, payload?: Uint8Array): Promise<number> {
     const session = this.#session
     if (session === null) return Promise.reject(this.#lost())
     if (signal?.aborted === true) return Promise.reject(this.#cancelled())
@@ -50,7 +50,7 @@ export class Pinger {
       signal?.removeEventListener('abort', onAbort)
       this.#waiting.delete(fail)
       resolve(roundTripMs)
-    })
+    }, payload)
     if (!isSent) return Promise.reject(this.#lost())
     this.#outstanding += 1
     this.#waiting.add(fail)

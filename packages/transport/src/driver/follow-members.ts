@@ -10,6 +10,7 @@ export interface PoolMembership extends MemberSource {
 interface Pool {
   isGone: (peer: NodeId) => boolean
   isSuspected: ((peer: NodeId) => boolean) | null
+  isMember: (peer: NodeId) => boolean
   expectedDelayMs: (peer: NodeId) => number
   askForGossip: (peer: NodeId) => () => boolean
   probe(peer: NodeId): void
@@ -22,6 +23,7 @@ export function followMembers(pool: Pool, membership: PoolMembership, isDirect: 
     const member = membership.get(peer)
     return member?.isGone === true || member?.state === 'left'
   }
+  pool.isMember = (peer) => membership.get(peer) !== undefined
   pool.isSuspected = (peer) => ['suspect', 'failed'].includes(membership.get(peer)?.state ?? '')
   pool.expectedDelayMs = (peer) => membership.expectedDelayMs(peer)
   pool.askForGossip = (peer) => membership.askForPacket(peer)

@@ -1,4 +1,10 @@
-import { afterCoarse, type Random, type Scheduler, type TimerHandle } from '@nodosum/kernel'
+import {
+  afterCoarse,
+  type NodeId,
+  type Random,
+  type Scheduler,
+  type TimerHandle,
+} from '@nodosum/kernel'
 import {
   newReplacement,
   type Replacement,
@@ -26,7 +32,13 @@ const roundMs = 10_000
  */
 const keepAliveMs = { dialer: 12_000, acceptor: 25_000 }
 
-/** The dialer measures the round trip in every sixth round, however busy the connection is. */
+/**
+ * The same where the kernels keep the connection alive. These pings are for a firewall that counts only data, and
+ * Azure's forgets a flow after four minutes.
+ */
+const backstopMs = { dialer: 220_000, acceptor: 250_000 }
+
+/** The dialer measures the round trip in every sixth round, however busy the connection is, unless it rests. */
 const measureMs = 55_000
 
 export interface PoolMaintenanceDependencies {
@@ -37,6 +49,8 @@ export interface PoolMaintenanceDependencies {
   readonly counters: PoolCounters
   /** Number of credential reloads so far. */
   readonly credentials: () => number
+  /** Whether the failure detector watches this peer. Only pings find a frozen client, or tell it of a frozen member. */
+  readonly isMember: (peer: NodeId) => boolean
   /** Hands a connection to the watchdog. */
   readonly doubt: (pooled: PooledConnection, doubt: Doubt) => void
   /** Closes the connection if neither end has work in flight. */
@@ -100,11 +114,22 @@ export class PoolMaintenance {
     if (status !== 'ok') return this.#dependencies.doubt(pooled, status)
     const hasWork = use?.mayBackOffPings?.() !== true
     const isPingDue =
-      nowMs >= this.#nextPingMs(pooled, hasWork) || (isRound && isKeepAliveDue(pooled, nowMs))
+      this.#offerKernel(pooled) ||
+      nowMs >= this.#nextPingMs(pooled, hasWork) ||
+      (isRound && isKeepAliveDue(pooled, nowMs))
     if (isPingDue && !health.isPingOut) void pooled.ping()
     if (pooled.state === 'active') this.#checkLifetime(pooled, nowMs)
     if (wasUsed && pooled.state === 'active') this.#dependencies.used(pooled, nowMs)
     if (!hasWork && !health.isWatched) this.#rest(pooled, nowMs)
+  }
+
+  /** Returns whether an offer waits for a ping to carry it. A new member's connection can arrive before its gossip. */
+  #offerKernel(pooled: PooledConnection): boolean {
+    const { use, health, connection } = pooled
+    if (pooled.hasOfferedKernel || !pooled.needsKeepAlive || health.isPingOut) return false
+    if (use === null || !this.#dependencies.isMember(use.peer)) return false
+    pooled.hasOfferedKernel = true
+    return connection.offerKernelKeepAlive?.() === true
   }
 
   /** When the next ping is due, apart from keep-alives. The first one measures the round trip. */
@@ -169,7 +194,10 @@ export class PoolMaintenance {
 function isKeepAliveDue(pooled: PooledConnection, nowMs: number): boolean {
   const { role } = pooled.connection
   const { heardMs, pingedMs } = pooled.health
-  if (role === 'dialer' && nowMs - pingedMs >= measureMs) return true
+  const isInKernel = pooled.connection.hasKernelKeepAlive === true
+  const isResting = isInKernel && pooled.lastUsedMs <= pingedMs
+  if (role === 'dialer' && !isResting && nowMs - pingedMs >= measureMs) return true
   const silentMs = nowMs - Math.max(heardMs, pingedMs)
+  if (isInKernel) return silentMs >= backstopMs[role]
   return silentMs >= (pooled.needsKeepAlive ? keepAliveMs[role] : measureMs + roundMs)
 }

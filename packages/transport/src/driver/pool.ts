@@ -76,6 +76,8 @@ export class ConnectionPool {
    * silent connection is broken, whatever the TCP probe shows.
    */
   isSuspected: ((peer: NodeId) => boolean) | null = null
+  /** Whether a failure detector watches the peer. @internal */
+  isMember: (peer: NodeId) => boolean = () => false
   /** How late a peer's responses are expected to be. A failure detector is slow to suspect a peer that is late. */
   expectedDelayMs: (peer: NodeId) => number = () => 0
   /** Asks a peer for a gossip packet. The function that it returns tells whether one has arrived since. */
@@ -192,6 +194,7 @@ export class ConnectionPool {
       random,
       connections: () => this.#connections.values(),
       credentials: () => this.#credentials,
+      isMember: (peer) => this.isMember(peer),
       doubt: (pooled, doubt) => this.#watchdog.probe(pooled, doubt),
       retire: (pooled) => void this.#retire(pooled, 'closedIdle'),
       replace: (pooled) => void this.#replacer.replace(pooled),

@@ -57,6 +57,8 @@ export class PooledConnection {
   isChosen = false
   /** Whether the transport has left its keep-alives to the pool. */
   needsKeepAlive = false
+  /** Whether the pool has tried to pass them on to the kernel. */
+  hasOfferedKernel = false
   lastUsedMs: number
   /** Sweeps skip the connection until this time. */
   restsUntilMs: number = Number.NEGATIVE_INFINITY

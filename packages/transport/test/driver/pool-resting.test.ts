@@ -102,3 +102,54 @@ describe('an idle connection whose session reports its traffic', () => {
     expect(use.abandonedWith).toHaveLength(1)
   })
 })
+
+describe('an idle connection that the kernels can keep alive', () => {
+  async function start({ isMember = true, acceptsKernel = true } = {}) {
+    const world = poolWorld()
+    world.pool.isSuspected = () => false
+    world.pool.isMember = () => isMember
+    const link = await connect(world, 'a')
+    link.connection.acceptsKernel = acceptsKernel
+    await pass(world, 2_000)
+    const pingsIn = async (ms: number): Promise<number> => {
+      const before = link.connection.pings
+      await pass(world, ms)
+      return link.connection.pings - before
+    }
+    return { world, pingsIn, ...link }
+  }
+
+  it('costs one ping in just under four minutes', async () => {
+    const { pingsIn } = await start()
+    expect([await pingsIn(210_000), await pingsIn(25_000)]).toEqual([0, 1])
+  })
+
+  it.each([
+    ['is a client', { isMember: false }],
+    ['is behind a proxy or makes no offer', { acceptsKernel: false }],
+  ])('is still pinged every 20 s if its peer %s', async (_, peer) => {
+    const { pingsIn } = await start(peer)
+    expect(await pingsIn(100_000)).toBe(5)
+  })
+
+  it('rests once its peer is known as a member, and tells the peer at once', async () => {
+    const { world, pingsIn } = await start({ isMember: false })
+    world.pool.isMember = () => true
+    expect([await pingsIn(10_000), await pingsIn(100_000)]).toEqual([1, 0])
+  })
+
+  it('has its round trip measured again after it was used', async () => {
+    const { use, pingsIn } = await start()
+    use.activityCount += 1
+    expect([await pingsIn(70_000), await pingsIn(100_000)]).toEqual([1, 0])
+  })
+
+  it('is abandoned as soon as any other after a call on a dead path', async () => {
+    const { world, connection, use, call } = await start()
+    await pass(world, 100_000)
+    connection.answersPings = false
+    call()
+    await pass(world, 7_100)
+    expect(use.abandonedWith).toMatchObject([{ details: { verdict: 'silent' } }])
+  })
+})
