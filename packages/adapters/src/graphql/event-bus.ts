@@ -8,7 +8,7 @@ import {
   topic,
 } from 'nodosum'
 import { checkOptions } from '../check-options.ts'
-import { marked } from '../own-traffic.ts'
+import { marked, type WantedLabels } from '../own-traffic.ts'
 import { Reporter } from '../reporter.ts'
 import type { GraphqlOptions } from './options.ts'
 import { decodePayload, encodePayload } from './payload.ts'
@@ -34,11 +34,15 @@ export class EventBus {
   readonly #hasOnGap: boolean
   readonly #listeners = new Map<string, Set<Listener>>()
   readonly #closed = new AbortController()
+  /** The triggers that have listeners. Set before `open` resolves. */
+  #wanted: WantedLabels | null = null
 
   private constructor(node: Node, options: GraphqlOptions) {
     this.reporter = new Reporter('GraphQL', options)
     this.#node = node
-    this.#topic = eventTopic(options.name ?? 'graphql', this.reporter)
+    this.#topic = eventTopic(options.name ?? 'graphql', this.reporter, (wanted) => {
+      this.#wanted = wanted
+    })
     this.#hasOnGap = options.onGap !== undefined
   }
 
@@ -78,6 +82,7 @@ export class EventBus {
 
   add(trigger: string, listener: Listener): void {
     this.#closed.signal.throwIfAborted()
+    if (!this.#listeners.has(trigger)) this.#wanted?.add(trigger)
     this.#listeners.set(
       trigger,
       (this.#listeners.get(trigger) ?? new Set<Listener>()).add(listener),
@@ -87,7 +92,9 @@ export class EventBus {
   remove(trigger: string, listener: Listener): void {
     const listeners = this.#listeners.get(trigger)
     listeners?.delete(listener)
-    if (listeners?.size === 0) this.#listeners.delete(trigger)
+    if (listeners?.size !== 0) return
+    this.#listeners.delete(trigger)
+    this.#wanted?.delete(trigger)
   }
 
   /** Runs an application's callback, and reports its error. */
@@ -109,7 +116,10 @@ export class EventBus {
   #deliver(trigger: string, text: string, from: string): void {
     // A copy, because a callback may subscribe again.
     const listeners = [...(this.#listeners.get(trigger) ?? [])]
-    if (listeners.length === 0) return
+    if (listeners.length === 0) {
+      this.#wanted?.unwanted(from)
+      return
+    }
     let payload: unknown
     try {
       payload = decodePayload(text)
@@ -139,11 +149,13 @@ export class EventBus {
   }
 }
 
-function eventTopic(name: string, reporter: Reporter) {
+function eventTopic(name: string, reporter: Reporter, narrow: (wanted: WantedLabels) => void) {
   const { event } = contract(name, { event: topic({ key: ['trigger'] }) })
   return marked(
     { ...event },
     {
+      labelsOf: (key) => [(key as { trigger: string }).trigger],
+      narrow,
       onIncomingRefusal: (cause) => reporter.incomingRefusal(cause),
       onOutgoingRefusal: (cause) => reporter.outgoingRefusal(cause),
     },

@@ -1,8 +1,16 @@
 import { type Node, NodosumError } from 'nodosum'
+import type { WantedLabels } from '../own-traffic.ts'
 import type { Reporter } from '../reporter.ts'
 import { type TravelsAlone, travelsAloneOn } from './caller-headers.ts'
-import { announcesMore, Reassembler } from './fragments.ts'
-import { eventsTopic, isForAbsentRoom, type Message } from './messages.ts'
+import { announcesMore, maySkipServers, Reassembler } from './fragments.ts'
+import {
+  addressedRooms,
+  commandLabels,
+  type Labels,
+  labelsOfFragment,
+  roomLabel,
+} from './labels.ts'
+import { type Command, eventsTopic, isForAbsentRoom, type Message } from './messages.ts'
 import { decodeRecords, encodeRecord } from './records.ts'
 import { everyServer, SendQueue } from './send-queue.ts'
 
@@ -12,6 +20,7 @@ const unfinishedMax = 256
 interface Receiver {
   readonly receive: (message: Message, from: string) => void
   readonly hasRoom: (nsp: string, room: string) => boolean
+  readonly rooms: () => Iterable<readonly [nsp: string, room: string]>
 }
 
 interface SendOptions {
@@ -37,6 +46,8 @@ export class Channel {
   /** The nodes whose latest fragment announced more, from the longest silent one. */
   readonly #unfinished = new Set<string>()
   readonly #report = (error: unknown): void => this.#reporter.error(error)
+  /** Null until the subscription opens. */
+  #wanted: WantedLabels | null = null
   /** Set until the subscription is ready, once the node has closed, and always on a client. */
   #fixedRecipients: Promise<readonly string[]> | null
 
@@ -46,6 +57,12 @@ export class Channel {
     this.#travelsAlone = travelsAloneOn(node, name)
     const isForThisNode = (to: string): boolean => to === everyServer || to === node.id
     const events = eventsTopic(name, {
+      labelsOf: labelsOfFragment,
+      narrow: (wanted) => {
+        this.#wanted = wanted
+        wanted.add(node.id)
+        for (const [nsp, room] of receiver.rooms()) this.roomCreated(nsp, room)
+      },
       onIncomingRefusal: (cause, { from, payload, key }) => {
         // Otherwise the sender's exit would look like a gap.
         this.#noteArrival(payload, from)
@@ -58,8 +75,10 @@ export class Channel {
       events,
       {},
       (fragment, { key, from }) => {
+        const followsMore = this.#unfinished.has(from)
         this.#noteArrival(fragment, from)
-        if (isForThisNode(key.to)) this.#receive(fragment, from)
+        const isNeeded = isForThisNode(key.to) && this.#receive(fragment, from)
+        if (!isNeeded && maySkipServers(fragment, followsMore)) this.#wanted?.unwanted(from)
       },
       { onGap: (gap) => reporter.gap(gap) },
     )
@@ -98,20 +117,36 @@ export class Channel {
     return this.#fixedRecipients ?? Promise.resolve(this.peers())
   }
 
+  roomCreated(nsp: string, room: string): void {
+    const label = roomLabel(nsp, room)
+    if (label !== null) this.#wanted?.add(label)
+  }
+
+  roomDeleted(nsp: string, room: string): void {
+    const label = roomLabel(nsp, room)
+    if (label !== null) this.#wanted?.delete(label)
+  }
+
   /** Throws only if the message cannot be encoded. */
   send(message: Message, options?: SendOptions): void {
     this.#queue.add(
       options?.to ?? everyServer,
       encodeRecord(message),
+      options?.to === undefined ? commandLabels(message) : [options.to],
       options?.onFailure ?? this.#report,
       this.#travelsAlone(options?.isServerEvent ?? message.kind === 'server-event'),
     )
   }
 
   /** Sends the records of an emitter on this node, whose id is `self`. Resolves when they are published. */
-  async sendIncludingSelf(batch: Buffer, self: string, isServerEvent: boolean): Promise<void> {
+  async sendIncludingSelf(
+    batch: Buffer,
+    labels: Labels,
+    self: string,
+    isServerEvent: boolean,
+  ): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>()
-    this.#queue.add(everyServer, batch, reject, this.#travelsAlone(isServerEvent))
+    this.#queue.add(everyServer, batch, labels, reject, this.#travelsAlone(isServerEvent))
     // Deferred, so that a listener that emits cannot overtake the rest of the batch.
     Promise.resolve()
       .then(() => this.#deliver(batch, self))
@@ -138,22 +173,33 @@ export class Channel {
     this.#reporter.gap({ reason: 'missed', nodes: [silent] })
   }
 
-  #deliver(batch: Buffer, from: string): void {
+  /** Returns whether this server needed any of the batch. */
+  #deliver(batch: Buffer, from: string): boolean {
     const { receive, hasRoom } = this.#receiver
     const messages = decodeRecords(batch, (json) => isForAbsentRoom(json, hasRoom))
+    let isNeeded = false
     for (const message of messages as Iterable<Message | { kind: 'gap' }>) {
+      isNeeded ||= message.kind === 'gap' || message.kind === 'reply' || this.#needs(message)
       if (message.kind === 'gap') this.#reporter.gap({ reason: 'missed', nodes: [from] })
       else receive(message, from)
     }
+    return isNeeded
   }
 
-  #receive(fragment: unknown, from: string): void {
+  #needs(command: Command): boolean {
+    const rooms = addressedRooms(command)
+    return rooms.length === 0 || rooms.some((room) => this.#receiver.hasRoom(command.nsp, room))
+  }
+
+  /** Returns false if this server did not need the fragment. */
+  #receive(fragment: unknown, from: string): boolean {
     try {
       const batch = this.#reassembler.add(from, fragment)
-      if (batch !== null) this.#deliver(batch, from)
+      return batch === null || this.#deliver(batch, from)
     } catch (error) {
       this.#reporter.error(error)
       this.#reporter.gap({ reason: 'invalid', nodes: [from] })
+      return true
     }
   }
 }

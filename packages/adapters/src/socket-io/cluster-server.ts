@@ -32,6 +32,10 @@ export class ClusterServer {
     this.channel = new Channel(node, name, this.reporter, {
       receive: (message, from) => this.#receive(message, from),
       hasRoom: (nsp, room) => this.#namespaces.get(nsp)?.rooms.has(room) === true,
+      rooms: () =>
+        [...this.#namespaces].flatMap(([nsp, { rooms }]) =>
+          [...rooms.keys()].map((room) => [nsp, room] as const),
+        ),
     })
     this.requests = new Requests(this.channel)
     node.on('member', ({ kind, member }) => {

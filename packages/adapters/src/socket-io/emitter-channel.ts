@@ -3,7 +3,8 @@ import { isNodosumError, type Node, NodosumError } from 'nodosum'
 import type { Reporter } from '../reporter.ts'
 import { type TravelsAlone, travelsAloneOn } from './caller-headers.ts'
 import type { Channel } from './channel.ts'
-import { batchBytesMax, toFragment } from './fragments.ts'
+import { batchBytesMax, maySkipServers, toFragment } from './fragments.ts'
+import { commandLabels, type Labels, labelled, labelsOfFragment, mergeLabels } from './labels.ts'
 import { type Command, eventsTopic } from './messages.ts'
 import { encodeRecord } from './records.ts'
 import { everyServer, fragmentBytesMin, fullBatchBytes } from './send-queue.ts'
@@ -24,6 +25,7 @@ export class EmitterChannel {
   /** Each resolves with its error, if any. */
   readonly #inFlight = new Set<Promise<unknown>>()
   #bytes = 0
+  #labels: Labels = []
   /** The async context of the first waiting record, which the batch's headers come from. */
   #scope: AsyncResource | null = null
   #batchId = 0
@@ -41,6 +43,7 @@ export class EmitterChannel {
     this.#node = node
     this.#travelsAlone = travelsAloneOn(node, name)
     this.#topic = eventsTopic(name, {
+      labelsOf: labelsOfFragment,
       onOutgoingRefusal: (cause) => reporter.outgoingRefusal(cause),
     })
     this.#reporter = reporter
@@ -66,6 +69,7 @@ export class EmitterChannel {
   /** Throws only if the command cannot be encoded. */
   send(command: Command): void {
     const record = encodeRecord(command)
+    const labels = commandLabels(command)
     const isServerEvent = command.kind === 'server-event'
     // The listeners of this node's own server run in the batch's async context, even without headers.
     if (
@@ -73,7 +77,7 @@ export class EmitterChannel {
       (isServerEvent && this.#serverChannel() !== undefined)
     ) {
       this.#sendBatch()
-      this.#start(record, isServerEvent)
+      this.#start(record, labels, isServerEvent)
       return
     }
     if (this.#bytes + record.length > this.#fragmentBytes) this.#sendBatch()
@@ -83,6 +87,7 @@ export class EmitterChannel {
     }
     this.#records.push(record)
     this.#bytes += record.length
+    this.#labels = mergeLabels(this.#labels, labels)
   }
 
   async flush(): Promise<void> {
@@ -96,29 +101,31 @@ export class EmitterChannel {
     const scope = this.#scope
     if (scope === null) return
     const batch = Buffer.concat(this.#records.splice(0))
+    const labels = this.#labels
     this.#bytes = 0
+    this.#labels = []
     this.#scope = null
-    scope.runInAsyncScope(() => this.#start(batch, false))
+    scope.runInAsyncScope(() => this.#start(batch, labels, false))
   }
 
-  #start(batch: Buffer, isServerEvent: boolean): void {
-    const outcome: Promise<unknown> = this.#publishBatch(batch, isServerEvent)
+  #start(batch: Buffer, labels: Labels, isServerEvent: boolean): void {
+    const outcome: Promise<unknown> = this.#publishBatch(batch, labels, isServerEvent)
       .catch((error: unknown) => {
         this.#failure ??= error
         this.#reporter.error(error)
         // If the notice fails too, only this process learns of the loss.
-        this.#publishBatch(encodeRecord({ kind: 'gap' })).catch(() => {})
+        this.#publishBatch(encodeRecord({ kind: 'gap' }), null).catch(() => {})
         return error
       })
       .finally(() => this.#inFlight.delete(outcome))
     this.#inFlight.add(outcome)
   }
 
-  async #publishBatch(batch: Buffer, isServerEvent = false): Promise<void> {
+  async #publishBatch(batch: Buffer, labels: Labels, isServerEvent = false): Promise<void> {
     // Receivers join one batch per node at a time, so these fragments must not mix with those of a server.
     const channel = this.#serverChannel()
     if (channel !== undefined)
-      return await channel.sendIncludingSelf(batch, this.#node.id, isServerEvent)
+      return await channel.sendIncludingSelf(batch, labels, this.#node.id, isServerEvent)
     if (batch.length > batchBytesMax) {
       const message = `Socket.IO event not sent: it exceeds ${batchBytesMax} bytes; split it`
       throw new NodosumError('ERR_NODOSUM_MESSAGE_TOO_LARGE', message)
@@ -127,7 +134,8 @@ export class EmitterChannel {
     const published: Promise<void>[] = []
     for (let offset = 0; offset < batch.length; offset += this.#fragmentBytes) {
       const fragment = toFragment(batch, this.#batchId, offset, this.#fragmentBytes, true)
-      published.push(this.#publish(everyServer, fragment))
+      const maySkip = maySkipServers(fragment, false)
+      published.push(this.#publish(everyServer, labelled(fragment, maySkip ? labels : null)))
     }
     await Promise.all(published)
   }

@@ -32,6 +32,23 @@ export function announcesMore(payload: unknown): boolean {
   return payload instanceof Uint8Array && payload[12] === 1
 }
 
+function isWholeBatch(payload: unknown): boolean {
+  if (!(payload instanceof Uint8Array) || payload.length <= headerBytes) return false
+  const batchBytes = new DataView(payload.buffer, payload.byteOffset).getUint32(4)
+  return batchBytes === payload.length - headerBytes
+}
+
+/**
+ * Whether a fragment may have labels. Every server needs the first and last of a run that announces more, to tell
+ * whether the sender closed within it. It also needs each part of a split batch, because it may join the room
+ * between two of them.
+ *
+ * @param followsMore whether the sender's previous fragment announced more
+ */
+export function maySkipServers(fragment: unknown, followsMore: boolean): boolean {
+  return announcesMore(fragment) === followsMore && isWholeBatch(fragment)
+}
+
 /** Joins fragments. Holds at most one incomplete batch per sender. */
 export class Reassembler {
   readonly #incomplete = new Map<string, { id: number; bytes: number; parts: Buffer[] }>()

@@ -64,7 +64,7 @@ const oneRoomStart = /^\{"kind":"broadcast","nsp":"([^"\\]*)","to":\{"rooms":\["
 
 /**
  * Tells from a message's JSON whether it is an event for a room that this server lacks, and needs no reply.
- * Every server gets every event, so most are of this kind, and parsing dominates their cost (benchmark
+ * A batch mixes the events of many rooms, so most are of this kind, and parsing dominates their cost (benchmark
  * `nodosum-socket-io`). Any other layout returns false.
  */
 export function isForAbsentRoom(

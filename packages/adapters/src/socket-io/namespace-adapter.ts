@@ -58,6 +58,13 @@ export class NamespaceAdapter extends Adapter implements CommandHandler {
     return super.addAll(id, rooms)
   }
 
+  /** A listener would not do: the application may remove it, and this server would then miss events. */
+  override emit(event: string | symbol, ...args: unknown[]): boolean {
+    if (event === 'create-room') this.#server.channel.roomCreated(this.nsp.name, args[0] as Room)
+    if (event === 'delete-room') this.#server.channel.roomDeleted(this.nsp.name, args[0] as Room)
+    return super.emit(event, ...args)
+  }
+
   override close(): Promise<void> {
     this.#server.remove(this)
     return this.#server.channel.flushed()

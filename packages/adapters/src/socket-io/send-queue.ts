@@ -1,6 +1,7 @@
 import { AsyncResource } from 'node:async_hooks'
 import { isNodosumError, NodosumError } from 'nodosum'
-import { batchBytesMax, toFragment } from './fragments.ts'
+import { announcesMore, batchBytesMax, maySkipServers, toFragment } from './fragments.ts'
+import { type Labels, labelled, mergeLabels } from './labels.ts'
 import { encodeRecord } from './records.ts'
 
 /** The address of all servers. No node id is empty. */
@@ -25,6 +26,7 @@ interface Batch {
   readonly scope: AsyncResource | null
   readonly records: Buffer[]
   readonly onFailure: Set<OnFailure>
+  labels: Labels
   bytes: number
 }
 
@@ -42,6 +44,7 @@ export class SendQueue {
   #batchId = 0
   #fragmentBytes = fullBatchBytes
   #owesGapNotice = false
+  #hasAnnouncedMore = false
   /** Whether this flush has had an exclusive record, whose headers later batches must not inherit. */
   #keepsScopes = false
   #flushing: Promise<void> | null = null
@@ -53,7 +56,13 @@ export class SendQueue {
   }
 
   /** @param isExclusive whether the record travels alone, under the headers of the present caller */
-  add(to: string, record: Buffer, onFailure: OnFailure, isExclusive = false): void {
+  add(
+    to: string,
+    record: Buffer,
+    labels: Labels,
+    onFailure: OnFailure,
+    isExclusive: boolean,
+  ): void {
     this.#flushing ??= this.#flush()
     const cost = record.length + recordOverheadBytes
     if (this.#bytes + cost > batchBytesMax) {
@@ -70,11 +79,12 @@ export class SendQueue {
     ) {
       this.#keepsScopes ||= isExclusive
       const scope = this.#keepsScopes ? new AsyncResource('SocketIoBatch') : null
-      batch = { to, isExclusive, scope, records: [], onFailure: new Set(), bytes: 0 }
+      batch = { to, isExclusive, scope, records: [], onFailure: new Set(), labels: [], bytes: 0 }
       this.#batches.push(batch)
       this.#waiting += 1
     }
     batch.records.push(record)
+    batch.labels = mergeLabels(batch.labels, labels)
     batch.onFailure.add(onFailure)
     batch.bytes += record.length
     this.#bytes += cost
@@ -89,12 +99,12 @@ export class SendQueue {
     // Also lets the calling code add more records first.
     await this.#ready
     do {
-      for (const { to, scope, records, bytes, onFailure } of this.#batches.splice(0)) {
+      for (const { to, scope, records, labels, bytes, onFailure } of this.#batches.splice(0)) {
         this.#waiting -= 1
         try {
           const batch = Buffer.concat(records, bytes)
-          await (scope?.runInAsyncScope(() => this.#publishBatch(to, batch)) ??
-            this.#publishBatch(to, batch))
+          await (scope?.runInAsyncScope(() => this.#publishBatch(to, batch, labels)) ??
+            this.#publishBatch(to, batch, labels))
         } catch (error) {
           this.#owesGapNotice = true
           for (const listener of onFailure) listener(error)
@@ -111,7 +121,7 @@ export class SendQueue {
     try {
       while (this.#owesGapNotice) {
         this.#owesGapNotice = false
-        await this.#publishBatch(everyServer, encodeRecord({ kind: 'gap' }))
+        await this.#publishBatch(everyServer, encodeRecord({ kind: 'gap' }), null)
       }
     } catch {
       // The loss has been reported on this node. The next flush tries again.
@@ -119,15 +129,15 @@ export class SendQueue {
     }
   }
 
-  async #publishBatch(to: string, batch: Buffer): Promise<void> {
+  async #publishBatch(to: string, batch: Buffer, labels: Labels): Promise<void> {
     this.#batchId += 1
     for (let offset = 0; offset < batch.length; ) {
       try {
         const isLast = this.#waiting === 0 && !this.#owesGapNotice
-        await this.#publish(
-          to,
-          toFragment(batch, this.#batchId, offset, this.#fragmentBytes, isLast),
-        )
+        const fragment = toFragment(batch, this.#batchId, offset, this.#fragmentBytes, isLast)
+        const maySkip = maySkipServers(fragment, this.#hasAnnouncedMore)
+        await this.#publish(to, labelled(fragment, maySkip ? labels : null))
+        this.#hasAnnouncedMore = announcesMore(fragment)
         offset += this.#fragmentBytes
       } catch (error) {
         // The node does not expose its message limit, so a lowered one is found by trial.
