@@ -34,6 +34,17 @@ export const open: Open = async (setup, onArrival) => {
   await client.flush()
   return {
     broker,
+    channel: async (_kind, onProblem) => ({
+      async subscribe(key, receive) {
+        const subscription = client.subscribe(`keyed.${key}`, {
+          callback: (error, message) =>
+            error ? onProblem(error) : receive(fromJson(message.string())),
+        })
+        return () => subscription.unsubscribe()
+      },
+      publish: async (key, invoice) => client.publish(`keyed.${key}`, toJson(invoice)),
+      flush: () => client.flush(),
+    }),
     async request(invoice, peer) {
       const reply = await (traffic.hasDefaults
         ? client.request('any', toJson(invoice))

@@ -9,11 +9,11 @@ export const help: string = `npm run bench -- [options]
 Runs every case except everyday traffic by default, each in separate processes on this machine.
 
   --everyday         Only everyday traffic. --case then takes request-N, message-N or publish-N with 3, 10, 50 or
-                     100 processes, or another case of src/everyday/cases.ts, such as cold-100 or hubs-100.
+                     100 processes, or another case of src/everyday/cases.ts, such as hubs-100 or keyed-30.
                      --save adds each run to the saved ones.
   --subject NAME     With --everyday: only this one of ${everydaySubjects.join(', ')}. May be repeated.
-  --warm-up SECONDS  With --everyday: the length of the cold phase. Default: 25, or 40 from 50 processes on.
-  --seconds SECONDS  With --everyday: the length of the warm phase. Default: 10.
+  --warm-up SECONDS  With --everyday: the length of the cold phase. Default: the case's own.
+  --seconds SECONDS  With --everyday: the length of each warm phase. Default: 10.
   --render           Measures nothing; writes the pages and the capacity coefficients from the saved results.
 
   --case NAME        Only this case and what it is compared with. May be repeated.

@@ -8,6 +8,8 @@ import {
 } from '../src/everyday/capacity-fit.ts'
 import { type EverydayCase, everydayCases } from '../src/everyday/cases.ts'
 import { checkEverydayGoals } from '../src/everyday/goals.ts'
+import { KeyedLedger } from '../src/everyday/keyed-ledger.ts'
+import { keyedPage, keyedSummary } from '../src/everyday/keyed-pages.ts'
 import { everydayPage } from '../src/everyday/pages.ts'
 import { type Run, savedRuns } from '../src/everyday/runs.ts'
 import { goalBaseline } from '../src/goals.ts'
@@ -145,6 +147,49 @@ it('a cold start may fail as many calls as the baseline does in the same rounds'
   expect([statusOf(0), statusOf(19, 19)]).toEqual(['met', 'met'])
   expect([statusOf(1), statusOf(20, 19)]).toEqual(['missed', 'missed'])
   expect(statusOf(undefined, 19)).toBe('not measured')
+})
+
+it('keyed traffic has its own tables and floors, and a rival needs only one of the rounds', () => {
+  const keyed = (subject: string, round: string, figures: Run['figures']) =>
+    run(subject, 0, { case: 'keyed-30', round, version: goalBaseline, figures })
+  const runs = ['1', '2', '3', '4', '5'].flatMap((round) => [
+    keyed('nodosum', round, { topicCpuUs: round === '1' ? 4_000 : 6_000, roomCpuUs: 6_000 }),
+    keyed('baseline', round, { topicCpuUs: 10_000, roomCpuUs: 10_000 }),
+  ])
+  runs.push(keyed('nats', '1', { topicCpuUs: 2_000 }), keyed('sharded', '1', { roomCpuUs: 1_500 }))
+  const page = keyedPage(runs)
+  expect(page.match(/\| (NATS|sharded).*/g)).toEqual([
+    '| NATS | 1 | 2,000 |  |  |  |  | 2 |',
+    '| sharded Redis adapter | 1 | 1,500 |  |  |  |  | 4 |',
+  ])
+  expect(page).toMatch(/per publish ÷ baseline \| 0\.600 .*at most 0\.55: \*\*missed/)
+  expect(page).toMatch(/per emit ÷ baseline \| 0\.600 .*at most 0\.7 \|/)
+  expect(keyedSummary(runs)).toContain('| Socket.IO rooms, 30 processes, 50/s | **Nodosum** | 6 |')
+  expect(speedRows(runs)).toEqual([
+    '| publishes by key, 30 processes, 50/s: CPU ms per call | 6 | NATS **2** | 0 |',
+  ])
+  expect([everydayPage(runs), keyedPage(rounds(100))]).toEqual([
+    'Not measured yet.',
+    'Not measured yet.',
+  ])
+})
+
+it('a doubled event does not hide a missing one, and the others keep their delays', () => {
+  const ledger = new KeyedLedger()
+  ledger.expect(['a at 1', 'a at 2'])
+  ledger.record({
+    arrivals: [
+      ['a at 1', 5],
+      ['a at 1', 6],
+    ],
+    problems: ['a gap'],
+  })
+  expect(ledger.endPhase()).toEqual([5])
+  expect(ledger.problems).toEqual([
+    'a gap',
+    expect.stringContaining('a at 1 is doubled'),
+    'a at 2 is missing',
+  ])
 })
 
 it('the fit follows a cost per call that rises as traffic gets sparser', () => {

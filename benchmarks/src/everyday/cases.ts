@@ -1,5 +1,8 @@
 import type { NodeOptions } from 'nodosum'
 
+/** Publishes to a topic, emits to a Socket.IO room, and publishes with as many new keys. */
+export type KeyedPhase = 'topic' | 'room' | 'churn'
+
 /** Everyday traffic: every process calls random peers at random times, so that little can be batched. */
 export interface EverydayCase {
   readonly title: string
@@ -23,6 +26,8 @@ export interface EverydayCase {
   readonly faults?: readonly ('kill' | 'deploy')[]
   /** Ends with a phase in which one more process joins. */
   readonly hasJoiner?: boolean
+  /** Makes it keyed traffic: each publish is for a key that one or two processes want. One cluster serves all phases. */
+  readonly phases?: readonly KeyedPhase[]
 }
 
 const titles = { request: 'requests', message: 'one-way messages', publish: 'publishes to all' }
@@ -60,6 +65,15 @@ function withKeys(base: EverydayCase): EverydayCase {
   return { ...base, title: `${base.title}, with idempotency keys`, hasKeys: true }
 }
 
+function keyed(
+  processes: number,
+  perSecond: number,
+  warmUpS: number,
+  phases: readonly KeyedPhase[],
+): EverydayCase {
+  return { ...traffic('publish', processes, perSecond), title: 'publishes by key', warmUpS, phases }
+}
+
 const hubsWithFaults = withHubs(withDefaultTimeout(50, 75), ['kill', 'deploy'])
 const tenCallers = traffic('request', 10, 400)
 
@@ -93,6 +107,26 @@ export const everydayCases: ReadonlyMap<string, EverydayCase> = new Map([
   ['hubs-100-busy', withHubs(withDefaultTimeout(100, 150))],
   ['hubs-publish-50', withHubs(traffic('publish', 50, 6))],
   ['hubs-publish-100', withHubs(traffic('publish', 100, 2))],
+  ['keyed-3', keyed(3, 50, 10, ['topic'])],
+  ['keyed-30', keyed(30, 50, 45, ['topic', 'room', 'churn'])],
+  ['keyed-50', keyed(50, 100, 40, ['topic', 'room'])],
 ])
 
-export const everydaySubjects: readonly string[] = ['nodosum', 'baseline', 'nats', 'tls']
+export const everydaySubjects: readonly string[] = ['nodosum', 'baseline', 'nats', 'sharded', 'tls']
+
+/** The subjects that `--peers none` omits. `sharded` is Socket.IO's sharded Redis adapter. */
+export const everydayPeers: readonly string[] = ['nats', 'sharded']
+
+function isNodosum(subject: string): boolean {
+  return subject === 'nodosum' || subject === 'baseline'
+}
+
+export function keyedPhasesOf({ phases = [] }: EverydayCase, subject: string): KeyedPhase[] {
+  const only = { nats: 'topic', sharded: 'room' }[subject]
+  return phases.filter((phase) => isNodosum(subject) || phase === only)
+}
+
+export function canRun(traffic: EverydayCase, subject: string): boolean {
+  if (traffic.phases !== undefined) return keyedPhasesOf(traffic, subject).length > 0
+  return traffic.options === undefined ? subject !== 'sharded' : isNodosum(subject)
+}

@@ -8,9 +8,17 @@ import { casesOfGoal, goalBaseline, isFailure } from '../goals.ts'
 import { libraryCommit, machine } from '../machine.ts'
 import { buildPackages, installPeers } from '../prepare.ts'
 import { saveSparseCosts } from '../report.ts'
+import { notMeasured } from '../table.ts'
 import { calibrationSamples, errorOf, fitSparseCosts } from './capacity-fit.ts'
-import { type EverydayCase, everydayCases, everydaySubjects } from './cases.ts'
+import {
+  canRun,
+  type EverydayCase,
+  everydayCases,
+  everydayPeers,
+  everydaySubjects,
+} from './cases.ts'
 import { checkEverydayGoals, everydayGoals, roundsNeeded } from './goals.ts'
+import { keyedPage } from './keyed-pages.ts'
 import { everydayPage } from './pages.ts'
 import { runCluster } from './run-cluster.ts'
 import { type Run, savedRuns, saveRun } from './runs.ts'
@@ -23,7 +31,7 @@ export async function measureEveryday(flags: Flags): Promise<boolean> {
   const chosen = everydaySubjects.filter((subject) =>
     flags.subject.length > 0
       ? flags.subject.includes(subject)
-      : subject !== 'nats' || flags.peers === 'all',
+      : !everydayPeers.includes(subject) || flags.peers === 'all',
   )
   const print = (text: string): void =>
     void (flags.json ? process.stderr : process.stdout).write(`${text}\n`)
@@ -32,7 +40,7 @@ export async function measureEveryday(flags: Flags): Promise<boolean> {
   const earlier = runs.length
   for (const name of names) {
     const traffic = trafficOf(name, flags)
-    const subjects = chosen.filter((one) => traffic.options === undefined || isNodosum(one))
+    const subjects = chosen.filter((one) => canRun(traffic, one))
     for (
       let left = flags.rounds ?? (flags.brief ? 1 : roundsNeeded(traffic.processes));
       left > 0;
@@ -51,7 +59,9 @@ export async function measureEveryday(flags: Flags): Promise<boolean> {
       }
     }
   }
-  print(`\n${everydayPage(runs.filter((run) => names.has(run.case)))}\n`)
+  const shown = runs.filter((run) => names.has(run.case))
+  const pages = [everydayPage(shown), keyedPage(shown)].filter((page) => page !== notMeasured)
+  print(`\n${pages.join('\n\n') || notMeasured}\n`)
   if (flags.json && flags.everyday) console.log(JSON.stringify(runs.slice(earlier), null, 2))
   const results = flags.judge
     ? checkEverydayGoals(runs, flags.baseline).filter(({ goal }) => names.has(goal.of))
@@ -62,10 +72,6 @@ export async function measureEveryday(flags: Flags): Promise<boolean> {
     runs.slice(earlier).every(({ failure }) => failure === undefined) &&
     !results.some((result) => isFailure(result, selected))
   )
-}
-
-function isNodosum(subject: string): boolean {
-  return subject === 'nodosum' || subject === 'baseline'
 }
 
 function trafficOf(name: string, flags: Flags): EverydayCase {
@@ -82,7 +88,7 @@ function prepare(
   const baseline = flags.baseline ?? goalBaseline
   const release = subjects.includes('baseline') ? buildRelease(baseline) : ''
   const releaseEntry = pathToFileURL(join(release, 'packages/nodosum/dist/index.js')).href
-  if (subjects.includes('nats')) installPeers()
+  if (subjects.some((subject) => everydayPeers.includes(subject))) installPeers()
   if (!flags.built && !flags.brief) buildPackages()
   const versions: Readonly<Record<string, string>> = { nodosum: libraryCommit(), baseline }
   const measuredOn = machine()

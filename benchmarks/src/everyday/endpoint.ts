@@ -18,6 +18,17 @@ export interface Setup {
   readonly seeds?: readonly number[] | undefined
 }
 
+export type ChannelKind = 'topic' | 'room'
+
+/** Publishes and subscriptions by key. */
+export interface Channel {
+  /** Resolves to the function that ends the subscription. */
+  subscribe(key: string, receive: (invoice: Invoice) => void): Promise<() => unknown>
+  publish(key: string, invoice: Invoice): Promise<unknown>
+  /** Resolves when the broker knows all subscriptions so far. */
+  flush?(): Promise<unknown>
+}
+
 /** One process's end of a subject. */
 export interface Endpoint {
   /** The server that the first process has started, if the subject needs one. */
@@ -32,6 +43,8 @@ export interface Endpoint {
   members?(): readonly number[]
   hubs?(): readonly number[] | undefined
   drain?(): Promise<unknown>
+  /** @param onProblem receives gaps and errors */
+  channel?(kind: ChannelKind, onProblem: (problem: unknown) => void): Promise<Channel>
   request(invoice: Invoice, peer: number): Promise<unknown>
   message(invoice: Invoice, peer: number): Promise<unknown>
   publish(invoice: Invoice): Promise<unknown>

@@ -13,6 +13,13 @@ const titles = {
   startS: 'time until all have started',
   failedCalls: 'failed calls',
   connections: 'connections',
+  topicBytes: 'bytes per publish',
+  roomBytes: 'bytes per emit',
+  topicCpuUs: 'CPU time per publish',
+  roomCpuUs: 'CPU time per emit',
+  churnCpuUs: 'CPU time per publish with as many new keys',
+  topicP50Ms: 'median delay of a publish',
+  roomP50Ms: 'median delay of an emit',
 }
 
 function goalFor(
@@ -41,9 +48,19 @@ export const everydayGoals: readonly ReturnType<typeof goalFor>[] = [
     title: `${name}: failed calls beyond the baseline's`,
   })),
   goalFor('cold-100', 'cpuUs', { to: 'sparse-10', aim: 0.8 }),
-  goalFor('hubs-100', 'startS', { to: 'baseline', aim: 0.6 }),
+  goalFor('hubs-100', 'startS', { to: 'baseline', atMost: 1, aim: 0.6 }),
   goalFor('hubs-100', 'connections', { atMost: 700 }),
   goalFor('hubs-100', 'p99Ms', { to: 'cold-100', atMost: 1.5, aim: 1 }),
+  goalFor('keyed-30', 'topicBytes', { to: 'baseline', atMost: 0.2, aim: 0.05 }),
+  goalFor('keyed-30', 'roomBytes', { to: 'baseline', atMost: 0.2, aim: 0.05 }),
+  goalFor('keyed-30', 'topicCpuUs', { to: 'baseline', atMost: 0.55, aim: 0.2 }),
+  goalFor('keyed-30', 'roomCpuUs', { to: 'baseline', atMost: 0.7, aim: 0.2 }),
+  goalFor('keyed-30', 'topicCpuUs', { to: 'nats', aim: 1 }),
+  goalFor('keyed-30', 'roomCpuUs', { to: 'sharded', aim: 1 }),
+  goalFor('keyed-50', 'topicP50Ms', { to: 'baseline', atMost: 0.5, aim: 0.01 }),
+  goalFor('keyed-50', 'roomP50Ms', { to: 'baseline', atMost: 0.5, aim: 0.01 }),
+  goalFor('keyed-30', 'churnCpuUs', { to: 'baseline', atMost: 1.15, aim: 1 }),
+  goalFor('keyed-3', 'topicCpuUs', { to: 'baseline', atMost: 1.15, aim: 1 }),
 ]
 
 export function roundsNeeded(processes: number): number {

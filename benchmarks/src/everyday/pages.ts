@@ -7,6 +7,7 @@ import { type Figure, figuresOf, latestRuns, type Run, ratiosOf, runsOf } from '
 const names: Readonly<Record<string, string>> = {
   nodosum: '**Nodosum**',
   nats: 'NATS',
+  sharded: 'sharded Redis adapter',
   tls: 'bare TLS',
 }
 
@@ -23,7 +24,9 @@ export function failedCallsText(runs: readonly Run[]): string {
 
 /** Each case stands once. The cases of the same code and processor share a table, and the latest come first. */
 export function everydayPage(all: readonly Run[]): string {
-  const latest = latestRuns(all).toSorted((a, b) => b.machine.date.localeCompare(a.machine.date))
+  const latest = latestRuns(all.filter(({ traffic }) => traffic.phases === undefined)).toSorted(
+    (a, b) => b.machine.date.localeCompare(a.machine.date),
+  )
   const tables = Map.groupBy(latest, (run) => {
     const { version, machine } = runsOf(latest, run.case, 'nodosum')[0] ?? run
     return `${version} ${machine.cpu}`
@@ -94,11 +97,11 @@ function titleOf({ title, processes, perSecond }: EverydayCase): string {
   return `${title}, ${processes} processes, ${perSecond}/s`
 }
 
-function nameOf({ subject, version }: Run): string {
+export function nameOf({ subject, version }: Run): string {
   return names[subject] ?? `commit ${version}`
 }
 
-function roundsText(runs: readonly Run[]): string {
+export function roundsText(runs: readonly Run[]): string {
   const failed = runs.filter(({ failure }) => failure !== undefined).length
   return failed === 0 ? String(runs.length) : `${runs.length} (${failed} failed)`
 }
@@ -113,6 +116,6 @@ export function medianOf(runs: readonly Run[], figure: Figure): number {
 }
 
 /** With few rounds, the lower median would be the best run, so this averages the two middle values. */
-function middleOf(values: readonly number[]): number {
+export function middleOf(values: readonly number[]): number {
   return (median(values) - median(values.map((value) => -value))) / 2
 }

@@ -13,6 +13,7 @@ import { quantile } from '../statistics.ts'
 import type { EverydayCase } from './cases.ts'
 import { type Setup, timeoutMs } from './endpoint.ts'
 import { Disturbed, type Member } from './faults.ts'
+import { runKeyedPhases } from './keyed-phases.ts'
 import type { Figures, Run } from './runs.ts'
 
 interface Plan extends Pick<Setup, 'subject' | 'traffic' | 'entry'> {
@@ -71,6 +72,8 @@ export async function runCluster({
   )
   await Promise.all(members.map((member) => member.request({ command: 'see' }, 'seen')))
   const startS = (performance.now() - beganMs) / 1_000
+  if (traffic.phases !== undefined)
+    return await runKeyedPhases(members, { ...plan, seconds }, broker?.pid)
   // The goals are defined for traffic that begins after this pause, in which gossip also spreads the subscriptions.
   await sleep(2_000 + 50 * traffic.processes)
 

@@ -2,9 +2,9 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Machine } from '../machine.ts'
-import { type EverydayCase, everydaySubjects } from './cases.ts'
+import { type EverydayCase, everydaySubjects, type KeyedPhase } from './cases.ts'
 
-/** CPU time and packets are per call. */
+/** CPU time, packets and bytes are per call. */
 export type Figure =
   | 'cpuUs'
   | 'packets'
@@ -21,6 +21,7 @@ export type Figure =
   | 'joinMs'
   | 'joinerP99Ms'
   | 'othersP99Ms'
+  | `${KeyedPhase}${'CpuUs' | 'Packets' | 'Bytes' | 'P50Ms' | 'P99Ms'}`
 export type Figures = Readonly<Partial<Record<Figure, number>>>
 
 /** One cluster, from its start to its end. */

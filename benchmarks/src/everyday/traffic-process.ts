@@ -1,20 +1,45 @@
 /** One process of a cluster under everyday traffic. */
 import { setTimeout as sleep } from 'node:timers/promises'
+import { inspect } from 'node:util'
 import { type Invoice, invoiceOf } from '../../../apps/cli/src/load-test/invoice.ts'
 import { callsOf, nowMs, runOpenLoop } from '../../../apps/cli/src/load-test/open-loop.ts'
 import { handleCommands } from '../child.ts'
-import type { Endpoint, Open, Setup } from './endpoint.ts'
+import { everydayPeers } from './cases.ts'
+import type { ChannelKind, Endpoint, Open, Setup } from './endpoint.ts'
+import { type Delivery, KeyedLoad, type Observed, type Published } from './keyed-load.ts'
 
 export type Command =
   | { readonly command: 'start'; readonly setup: Setup }
   | { readonly command: 'load'; readonly ms: number }
   /** Sets the members to call. A call to any other no longer counts as failed. */
   | { readonly command: 'aim'; readonly peers: readonly number[] }
-  | { readonly command: 'see' | 'list' | 'count' | 'stop' | 'collect' | 'drain' | 'close' }
+  | { readonly command: 'subscribe'; readonly kinds: readonly ChannelKind[] }
+  /** Keyed traffic of all these kinds at once, each at the full rate. */
+  | {
+      readonly command: 'publish'
+      readonly kinds: readonly ChannelKind[]
+      readonly churn: number
+      readonly ms: number
+    }
+  | {
+      readonly command:
+        | 'observe'
+        | 'see'
+        | 'list'
+        | 'count'
+        | 'stop'
+        | 'collect'
+        | 'drain'
+        | 'close'
+    }
 
 export type Reply =
   | { readonly reply: 'started'; readonly broker: Endpoint['broker'] }
   | { readonly reply: 'seen' }
+  | { readonly reply: 'subscribed' }
+  | { readonly reply: 'published'; readonly loads: readonly Published[] }
+  /** What keyed traffic has brought since the last such reply. */
+  | ({ readonly reply: 'observed' } & Observed)
   | { readonly reply: 'aimed' }
   | { readonly reply: 'stopped' }
   | { readonly reply: 'drained' }
@@ -34,6 +59,9 @@ let endpoint: Endpoint
 let peers: readonly number[] = []
 let loading = new AbortController()
 const latenciesMs: number[] = []
+const keyedLoads = new Map<ChannelKind, KeyedLoad>()
+const arrivals: [Delivery, number][] = []
+const problems: string[] = []
 
 const onArrival = ({ dueMs }: Invoice): void => void latenciesMs.push(nowMs() - dueMs)
 
@@ -42,8 +70,8 @@ function aimAt(members: readonly number[]): void {
 }
 
 function moduleOf(subject: string): Promise<{ open: Open }> {
-  if (subject === 'nats')
-    return import(new URL('../../peers/nats-endpoint.ts', import.meta.url).href)
+  if (everydayPeers.includes(subject))
+    return import(new URL(`../../peers/${subject}-endpoint.ts`, import.meta.url).href)
   return subject === 'tls' ? import('./tls-endpoint.ts') : import('./nodosum-endpoint.ts')
 }
 
@@ -64,6 +92,16 @@ async function load(ms: number): Promise<Reply> {
   }
   await runOpenLoop(share, loading.signal, (dueMs) => callOnce({ ...template, dueMs }))
   return { reply: 'loaded', calls: callsOf(share), errors }
+}
+
+async function subscribe(kind: ChannelKind): Promise<void> {
+  const onProblem = (problem: unknown): void =>
+    void problems.push(problem instanceof Error ? String(problem) : `gap: ${inspect(problem)}`)
+  const channel = await endpoint.channel?.(kind, onProblem)
+  if (channel === undefined) throw new Error(`${setup.subject} has no keyed traffic`)
+  const keyed = new KeyedLoad(setup, channel, (...arrival) => arrivals.push(arrival), onProblem)
+  keyedLoads.set(kind, keyed)
+  await keyed.subscribeAll()
 }
 
 handleCommands<Command, Reply>(async (command) => {
@@ -96,6 +134,16 @@ handleCommands<Command, Reply>(async (command) => {
       return { reply: 'drained' }
     case 'load':
       return load(command.ms)
+    case 'subscribe':
+      await Promise.all(command.kinds.map(subscribe))
+      return { reply: 'subscribed' }
+    case 'publish': {
+      const run = (kind: ChannelKind) =>
+        (keyedLoads.get(kind) as KeyedLoad).run(kind, command.ms, command.churn)
+      return { reply: 'published', loads: await Promise.all(command.kinds.map(run)) }
+    }
+    case 'observe':
+      return { reply: 'observed', arrivals: arrivals.splice(0), problems: problems.splice(0) }
     case 'collect':
       return { reply: 'collected', latenciesMs: latenciesMs.splice(0) }
     case 'close':

@@ -64,20 +64,34 @@ function singleJobsRow(saved: Saved, title: string, key: string, divisor: number
   return comparedRow(`jobs, 20/s: ${title}`, values, 'BullMQ/Redis', Math.min)
 }
 
+function eventsRow(saved: Saved): string[] {
+  const values = ['postgres-events', 'bullmq-events'].map(
+    (name) => Number(resultOf(saved, 'events', name)?.meta.cpuUsPerMessage) / 1_000,
+  )
+  return comparedRow('events, 3 subscribers: CPU ms each', values, 'BullMQ/Redis', Math.min)
+}
+
+function roomsRow(saved: Saved): string[] {
+  const values = ['nodosum', 'sharded'].map(
+    (subject) => medianOf(ownRuns(saved, 'keyed-30', subject), 'roomCpuUs') / 1_000,
+  )
+  return comparedRow('the same to Socket.IO rooms', values, 'sharded Redis adapter', Math.min)
+}
+
 function besideNats(saved: Saved, name: string, figure: Figure, divisor = 1): number[] {
   return ['nodosum', 'nats'].map((one) => medianOf(ownRuns(saved, name, one), figure) / divisor)
 }
 
 function cpuRow(saved: Saved, name: string): string[] {
-  const { title, processes, perSecond } = ownRuns(saved, name)[0]?.traffic ?? {}
+  const { title, processes, perSecond, phases } = ownRuns(saved, name)[0]?.traffic ?? {}
   const workload = `${title?.replace(' with the default timeout', '')}, ${processes} processes, ${perSecond}/s`
-  const values = besideNats(saved, name, 'cpuUs', 1_000)
+  const values = besideNats(saved, name, phases === undefined ? 'cpuUs' : 'topicCpuUs', 1_000)
   return comparedRow(`${workload}: CPU ms per call`, values, 'NATS', Math.min)
 }
 
 /** The table of the project's README: a few typical cases, and every other one that has failed on their processor. */
 export function speedSection(saved: Saved): string {
-  const typical = ['request-10', 'publish-10', 'cold-100']
+  const typical = ['request-10', 'publish-10', 'keyed-30', 'cold-100']
   const cpus = typical.map((name) => ownRuns(saved, name)[0]?.machine.cpu)
   const failed = [...everydayCases.keys()].filter((name) =>
     ownRuns(saved, name).some((run) => run.failure !== undefined && cpus.includes(run.machine.cpu)),
@@ -92,10 +106,11 @@ export function speedSection(saved: Saved): string {
   const rows = [
     ...peakRows(saved),
     singleJobsRow(saved, 'CPU ms per job', 'cpuUsPerMessage', 1_000),
+    eventsRow(saved),
     ...everyday,
   ]
   return [
-    hardwareText(saved, typical, ['link', 'jobs', 'single-jobs']),
+    hardwareText(saved, typical, ['link', 'jobs', 'single-jobs', 'events']),
     markdownTable(
       ['workload', 'Nodosum', 'alternative', 'failed calls'],
       rows
@@ -157,7 +172,7 @@ It takes ${memory('cluster-10')} MiB among 10 processes and ${memory('cluster-10
 }
 
 export function firstScreen(saved: Saved): string {
-  const parts = ['link', 'jobs', 'single-jobs', 'idle', 'clusters'] as const
+  const parts = ['link', 'jobs', 'single-jobs', 'events', 'idle', 'clusters'] as const
   return [
     sizeTable(saved),
     markdownTable(
@@ -166,9 +181,12 @@ export function firstScreen(saved: Saved): string {
         ...peakRows(saved),
         singleJobsRow(saved, 'median ms until a job starts', 'p50Ms', 1),
         singleJobsRow(saved, 'CPU ms per job', 'cpuUsPerMessage', 1_000),
+        eventsRow(saved),
         cpuRow(saved, 'publish-10'),
-      ],
+        cpuRow(saved, 'keyed-30'),
+        roomsRow(saved),
+      ].filter(([, ours]) => ours !== ''),
     ),
-    `${idleText(saved)}\n${hardwareText(saved, [...Object.keys(sizes), 'publish-10'], parts)}`,
+    `${idleText(saved)}\n${hardwareText(saved, [...Object.keys(sizes), 'publish-10', 'keyed-30'], parts)}`,
   ].join('\n\n')
 }

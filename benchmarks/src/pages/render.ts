@@ -1,6 +1,7 @@
 /** Fills the marked sections of all pages that show saved results. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { keyedPage, keyedSummary } from '../everyday/keyed-pages.ts'
 import { everydayPage } from '../everyday/pages.ts'
 import { savedRuns } from '../everyday/runs.ts'
 import { jobsSummary } from '../jobs/jobs-page.ts'
@@ -19,9 +20,11 @@ export function renderedPages(): Map<string, string> {
     filled('benchmarks/README.md', { overview: firstScreen(saved) }),
     filled('benchmarks/RESULTS.md', {
       everyday: everydayPage(saved.runs),
+      keyed: keyedPage(saved.runs),
       ...Object.fromEntries(parts.map((part) => [part, partSection(part, savedPart(part))])),
     }),
     filled('docs/start/comparison.md', {
+      keyed: keyedSummary(saved.runs),
       link: linkTable(casesOf('link')),
       jobs: jobsSummary(casesOf('jobs', 'single-jobs')),
     }),
