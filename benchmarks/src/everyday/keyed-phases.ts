@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { packetStats, sentPackets } from '../link.ts'
 import { loopbackBytes } from '../loopback-bytes.ts'
 import { cpuUsOf } from '../process-usage.ts'
+import { connectInTurns } from '../running-cluster.ts'
 import { quantile } from '../statistics.ts'
 import { type EverydayCase, type KeyedPhase, keyedPhasesOf } from './cases.ts'
 import { type ChannelKind, timeoutMs } from './endpoint.ts'
@@ -58,10 +59,9 @@ export async function runKeyedPhases(
     }
   }
 
-  await Promise.all(
-    members.map((member) =>
-      member.request({ command: 'subscribe', kinds: allKinds }, 'subscribed'),
-    ),
+  // A first subscription contacts every peer, which could time out if all processes did it at once.
+  await connectInTurns(members, (member) =>
+    member.request({ command: 'subscribe', kinds: allKinds }, 'subscribed'),
   )
   await load(allKinds, churns.topic, traffic.warmUpS)
   const figures: Figures = {}
