@@ -21,6 +21,7 @@ import {
   messageFrame,
   unawaitedName,
 } from '../wire/message-frames.ts'
+import { type TopicLaneListener, topicFrame } from '../wire/topic-frames.ts'
 import { topicsApplication } from '../wire/topics-application.ts'
 import { SentMethods } from './sent-methods.ts'
 
@@ -42,6 +43,7 @@ export class OutboundMessages {
   onBroadcastsLost: ((peerBootId: string) => void) | null = null
   /** The contract of a member's topic lane. A client logs its unconfirmed publishes itself. */
   topicContract: string | null = null
+  topicListener: TopicLaneListener | null = null
   /** Returns the number of sends that wait for room in this lane. */
   queued: () => number = () => 0
   readonly #methods = new SentMethods()
@@ -189,6 +191,8 @@ export class OutboundMessages {
   }
 
   control(type: number, sequence: number, reader: ByteReader): string | null {
+    if (type >= topicFrame.filter && type <= topicFrame.fetch && this.topicListener !== null)
+      return this.topicListener.control(this.#channel, this.lane, type, sequence, reader)
     if (sequence <= this.#abandoned && this.#abandoned > 0) return null
     if (type === messageFrame.started) {
       if (!this.#ledger.settle(sequence)) return 'refers to a message that is not in flight'

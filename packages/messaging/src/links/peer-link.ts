@@ -21,6 +21,7 @@ import type { OldestRequests } from '../stats/oldest-requests.ts'
 import { StreamLane } from '../streaming/stream-lane.ts'
 import { drainFrame, type LaneMark } from '../wire/drain-frames.ts'
 import { messageFrame } from '../wire/message-frames.ts'
+import { topicFrame } from '../wire/topic-frames.ts'
 import { topicsApplication } from '../wire/topics-application.ts'
 import { DrainAgreement, type DrainedLanes } from './drain-agreement.ts'
 import { EarlyCancels } from './early-cancels.ts'
@@ -74,6 +75,10 @@ interface Receiver {
   frame(type: number, sequence: number, bytes: Uint8Array, start: number, end: number): void
   /** Called when the caller cancels a request or times out. */
   cancel?(sequence: number, isUnwanted: boolean): void
+  /** Takes a topic message that was fetched. Returns false if the frame is not valid. */
+  fetched?(batch: number, reader: ByteReader): boolean
+  /** Called when the sender has closed the lane. */
+  ended?(): void
   countTables?(tables: TableSizes): void
   /** Called when the session has ended, and again when the lane has delivered its backlog. */
   closed(): void
@@ -195,7 +200,10 @@ export class PeerLink {
       if (application === topicsApplication && this.#environment.directory.client === undefined)
         messages.topicContract = name
       this.#messages.set(key, messages)
-      this.#own(lane, handlers, messages, () => this.#messages.delete(key))
+      this.#own(lane, handlers, messages, () => {
+        this.#messages.get(key)?.topicListener?.laneClosed()
+        this.#messages.delete(key)
+      })
     }
     return messages
   }
@@ -365,6 +373,7 @@ export class PeerLink {
       ended: () => {
         this.#receivers.delete(lane.stream)
         this.#incoming.delete(lane)
+        receiver.ended?.()
         if (!receiver.isIdle) this.#ended.add(receiver)
       },
       closed: () => receiver.closed(),
@@ -406,8 +415,16 @@ export class PeerLink {
       if (receiver === undefined) return this.#earlyCancels.add(stream, sequence)
       return receiver.cancel?.(sequence, isUnwanted)
     }
+    if (type === topicFrame.fetched) {
+      if (this.#receivers.get(stream)?.fetched?.(sequence, reader) === false)
+        this.#channel.broken('a fetched topic message was never asked for')
+      return
+    }
     const sender = this.#senders.get(stream)
     if (sender === undefined) {
+      // The subscriber's lane waits for the response.
+      if (type === topicFrame.fetch)
+        this.#channel.frame(topicFrame.fetched, stream, sequence, [Uint8Array.of(reader.u8())])
       // A late reply to a cancelled request may arrive after its lane has closed.
       if (stream > 0 && stream <= this.#lastStream) return
       return this.#channel.broken(`control frame type ${type} refers to an unknown lane`)

@@ -24,6 +24,7 @@ import type { LaneClass } from '../ports.ts'
 import type { NodeLoad } from '../routing/node-load.ts'
 import type { Confirmation, DeliveryCounters, Watcher } from '../stats/delivery-ledger.ts'
 import { methodOf } from '../wire/envelope.ts'
+import type { TopicLaneListener } from '../wire/topic-frames.ts'
 
 export interface SendSettings {
   readonly confirm: 'accepted' | 'received' | 'handled'
@@ -140,6 +141,7 @@ export class PeerLane {
   readonly peer: NodeId
   /** Called if a session ends while it has broadcasts that may not have been handled. */
   onBroadcastsLost: ((peerBootId: string) => void) | null = null
+  topicListener: TopicLaneListener | null = null
   /** Grows whenever the peer confirms messages or frees buffer space. */
   progress = 0
   readonly #lane: LaneIdentity
@@ -483,6 +485,7 @@ export class PeerLane {
     this.#out = this.#links.get(this.peer)?.messages(application, name, laneClass) ?? null
     if (this.#out === null) return null
     this.#out.lane.onRoom = this.#pump
+    this.#out.topicListener = this.topicListener
     this.#out.queued = () => this.waiting
     this.#out.onRefused = (error) => this.close(error)
     this.#out.onBroadcastsLost = (bootId) => this.onBroadcastsLost?.(bootId)

@@ -61,6 +61,20 @@ export class PeerChannel {
     writeVarint(buffer, writeVarint(buffer, at, stream), sequence)
   }
 
+  /** Sends a frame whose subject is followed by these bytes. */
+  frame(type: number, stream: number, sequence: number, body: readonly Uint8Array[]): void {
+    const { session } = this
+    if (session.closed) return
+    const bodyBytes = body.reduce((sum, { length }) => sum + length, 0)
+    let at = session.controlFrame(type, varintLength(stream) + varintLength(sequence) + bodyBytes)
+    const { buffer } = session.control
+    at = writeVarint(buffer, writeVarint(buffer, at, stream), sequence)
+    for (const part of body) {
+      buffer.set(part, at)
+      at += part.length
+    }
+  }
+
   /** Sends FAILURE, REFUSED, or HANDLED with a failure. */
   failure(type: number, stream: number, sequence: number, failure: Failure): void {
     const { session } = this

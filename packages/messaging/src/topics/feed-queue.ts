@@ -13,6 +13,7 @@ import type { CopyListener, PeerLane, SendSettings } from '../send/peer-lane.ts'
 import { encodeHeaders, envelopeBit } from '../wire/envelope.ts'
 import { gapMethod } from '../wire/gap-notice.ts'
 import type { FeedBudget } from './feed-budget.ts'
+import { stubsMethod } from './keys/key-wire.ts'
 import type { Topic } from './topic-table.ts'
 
 export const copySettings: SendSettings = {
@@ -39,6 +40,15 @@ export interface QueuedMessage extends SharedPayload {
 export function toNotice(prefix: Uint8Array, settings: SendSettings = copySettings): QueuedMessage {
   const payload = { bytes: new Uint8Array(), cbor: false }
   return { payload, prefix, settings, topic: null, bytes: prefix.length, copies: 0 }
+}
+
+/** Stubs are marked like a gap notice, so that neither counts as a message that was sent or lost. */
+const stubsSettings: SendSettings = { ...gapSettings }
+const stubsPrefix = encodeHeaders({ method: stubsMethod }) as Uint8Array
+
+export function toStubs(batch: Uint8Array): QueuedMessage {
+  const notice = toNotice(stubsPrefix, stubsSettings)
+  return { ...notice, payload: { bytes: batch, cbor: false }, bytes: notice.bytes + batch.length }
 }
 
 interface FeedQueueEvents {

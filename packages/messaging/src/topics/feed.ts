@@ -7,7 +7,9 @@ import { PeerLane } from '../send/peer-lane.ts'
 import { encodeHeaders } from '../wire/envelope.ts'
 import type { TopicDependencies } from './dependencies.ts'
 import type { FeedBudget } from './feed-budget.ts'
-import { copySettings, FeedQueue, toNotice } from './feed-queue.ts'
+import { copySettings, FeedQueue, toNotice, toStubs } from './feed-queue.ts'
+import type { KeptMessages } from './keys/kept-messages.ts'
+import { StubSender } from './keys/stub-sender.ts'
 import type { Peer } from './peer.ts'
 import type { Topic } from './topic-table.ts'
 import { encodePrefix } from './topic-wire.ts'
@@ -22,6 +24,7 @@ export interface FeedDependencies extends TopicDependencies {
   readonly budget: FeedBudget
   /** The memory of the messages that a client has queued. */
   readonly confirmedBudget: BroadcastBudget
+  readonly kept: KeptMessages
   /** Called when a caller that waits for a feed may be able to continue. */
   readonly changed: () => void
 }
@@ -33,6 +36,7 @@ export class Feed {
   readonly queue: FeedQueue
   /** Sends what needs a confirmation: a client's messages, and gap notices that must outlive a session. */
   readonly confirmed: BroadcastQueue
+  readonly stubs: StubSender
   readonly #contract: Topic['handlers']
   readonly #deps: FeedDependencies
   readonly #denied = new Set<string>()
@@ -65,6 +69,8 @@ export class Feed {
       changed: deps.changed,
       refused: () => this.confirmed.skipped(scheduler.nowMs()),
     })
+    this.stubs = new StubSender(deps.kept, scheduler, (batch) => this.#sendStubs(batch))
+    lane.topicListener = this.stubs
   }
 
   /** Whether the subscriber made progress at the last check. */
@@ -90,6 +96,7 @@ export class Feed {
 
   /** Whether the subscriber has confirmed every message, or a notice in its place. */
   get isSettled(): boolean {
+    if (this.stubs.hasWaiting) return false
     return this.#denied.size === 0 && this.queue.bytes === 0 && this.confirmed.isSettled
   }
 
@@ -108,11 +115,20 @@ export class Feed {
 
   /** @param error set if this node closes, and not the subscription */
   close(error?: NodosumError): void {
+    this.stubs.close()
     this.#closed =
       error ??
       new NodosumError('ERR_NODOSUM_NOT_CONNECTED', `${this.peer.nodeId} no longer subscribes`)
     this.#denialTimer?.cancel()
     this.lane.close(this.#closed)
+  }
+
+  #sendStubs(batch: Uint8Array): void {
+    const stubs = toStubs(batch)
+    const { payload, prefix, settings } = stubs
+    if (this.queue.bytes === 0 && this.lane.offerCopy(payload, prefix, settings.marks)) return
+    if (this.isFull) this.queue.addGap()
+    else this.queue.add(stubs)
   }
 
   #reportDenials(): void {

@@ -7,6 +7,8 @@ import type { TopicDependencies } from './dependencies.ts'
 import { Feed, type FeedDependencies } from './feed.ts'
 import { FeedBudget } from './feed-budget.ts'
 import { copySettings, type QueuedMessage } from './feed-queue.ts'
+import { type KeptMessage, KeptMessages } from './keys/kept-messages.ts'
+import { type Address, type Route, routeOf } from './keys/key-hashes.ts'
 import type { Peer } from './peer.ts'
 import { type Pace, PublishPacer } from './publish-pacer.ts'
 import type { Topic, TopicTable } from './topic-table.ts'
@@ -47,6 +49,7 @@ export class Feeds {
       ...deps,
       budget: new FeedBudget(options.memoryBytesMax),
       confirmedBudget: new BroadcastBudget(options.memoryBytesMax),
+      kept: new KeptMessages(scheduler, options.memoryBytesMax),
       changed: () => {
         this.#pacers.slowest.review()
         this.#pacers.fastest.review()
@@ -54,9 +57,10 @@ export class Feeds {
     }
   }
 
-  /** Writes or queues a copy for each subscriber. Returns a promise only if the caller should slow down. */
+  /** Writes or queues a copy or a stub for each subscriber. Returns a promise only if the caller should slow down. */
   send(
     topic: Topic,
+    address: Address,
     prefix: Uint8Array,
     payload: EncodedPayload,
     includeSelf: boolean,
@@ -66,7 +70,7 @@ export class Feeds {
     topic.stats.published += 1
     topic.lastPublishMs = this.#deps.environment.scheduler.nowMs()
     const isFlood = this.#coalescer.published(topic.lastPublishMs)
-    if (!this.#copy(feeds, topic, prefix, payload, includeSelf, isFlood)) return null
+    if (!this.#copy(feeds, topic, address, prefix, payload, includeSelf, isFlood)) return null
     const { self } = this.#deps.environment
     const addressed = includeSelf ? feeds : feeds.filter(({ peer }) => peer.nodeId !== self)
     return this.#pacers[pace].pace(topic, addressed)
@@ -75,13 +79,21 @@ export class Feeds {
   /** Sends a message that the other subscribers already have. */
   sendLate(peer: Peer, topic: Topic, prefix: Uint8Array, payload: EncodedPayload): void {
     if (peer.topics.has(topic.id))
-      this.#copy([this.#feed(peer, topic)], topic, prefix, payload, false, false)
+      this.#copy([this.#feed(peer, topic)], topic, null, prefix, payload, false, false)
   }
 
-  /** Returns whether a subscriber is behind. */
+  /** Sends the waiting stubs, and only copies from now on. */
+  stopStubs(): void {
+    this.#deps.kept.isStopped = true
+    for (const peer of this.#subscribers.keys())
+      for (const feed of this.#feedsOf(peer)) feed.stubs.flush()
+  }
+
+  /** Returns whether a subscriber is behind. @param address null if no filter applies */
   #copy(
     feeds: readonly Feed[],
     topic: Topic,
+    address: Address | null,
     prefix: Uint8Array,
     payload: EncodedPayload,
     includeSelf: boolean,
@@ -89,15 +101,31 @@ export class Feeds {
   ): boolean {
     const { access, self } = this.#deps.environment
     let queued: QueuedMessage | undefined
+    let route: Route | undefined
+    let kept: KeptMessage | null | undefined
     let isBehind = false
     for (const feed of feeds) {
-      const { peer, queue } = feed
+      const { peer, queue, stubs } = feed
       if (!includeSelf && peer.nodeId === self) continue
       if (isFlood) this.#coalescer.cork(feed.lane.sessionLane)
       if (topic.authorize(access, 'subscribe', peer) !== null) {
         topic.dropped('ERR_NODOSUM_ACL_DENIED', peer.nodeId)
         feed.deny(topic.name)
-      } else if (!feed.offer(payload, prefix)) {
+        continue
+      }
+      // In a flood, many copies share a write, and cost less than keeping them.
+      if (stubs.isFiltering && address !== null && !isFlood && kept !== null) {
+        route ??= routeOf(topic.id, address)
+        if (!stubs.wants(route)) {
+          kept ??= this.#deps.kept.keep(route, prefix, payload)
+          if (kept !== null) {
+            stubs.add(kept)
+            continue
+          }
+        }
+      }
+      if (stubs.hasWaiting) stubs.flush()
+      if (!feed.offer(payload, prefix)) {
         isBehind = true
         if (this.#makeRoom(feed)) {
           queued ??= toQueued(topic, prefix, payload)
@@ -172,12 +200,16 @@ export class Feeds {
     for (const peer of this.#subscribers.keys()) {
       if (peer.nodeId !== nodeId) continue
       if (!this.#mayReceive(peer)) this.#remove(peer)
-      for (const feed of this.#feedsOf(peer)) feed.lane.sessionLost()
+      for (const feed of this.#feedsOf(peer)) {
+        feed.lane.sessionLost()
+        feed.stubs.sessionLost()
+      }
     }
   }
 
   countTables(tables: TableSizes): void {
-    const { budget, confirmedBudget } = this.#deps
+    const { budget, confirmedBudget, kept } = this.#deps
+    tables.add('kept_topic_bytes', { size: kept.bytes, max: kept.maxBytes })
     tables.add('queued_topic_bytes', {
       size: budget.bytes + confirmedBudget.bytes,
       max: budget.maxBytes,

@@ -126,6 +126,7 @@ export class HandlerSubscription extends BaseSubscription {
   }
 
   #track(result: PromiseLike<unknown>, context: HandlerContext, delivery: Delivery): void {
+    if (this.#mark?.narrow !== undefined) delivery.lane.delayed(result)
     if (this.isClosed) context.abort()
     else {
       this.#running ??= new Map()

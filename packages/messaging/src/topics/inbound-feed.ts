@@ -7,8 +7,12 @@ import type { IncomingLane } from '../ports.ts'
 import type { PeerChannel } from '../session/peer-channel.ts'
 import { type Envelope, envelopeBit, HeaderDecoder } from '../wire/envelope.ts'
 import { messageFrame } from '../wire/message-frames.ts'
+import { FilterSender } from './keys/filter-sender.ts'
+import type { Interest } from './keys/interest.ts'
+import { decodeStubs, stubsMethod } from './keys/key-wire.ts'
+import { StubReader } from './keys/stub-reader.ts'
 import type { Subscriber } from './subscriber.ts'
-import type { TopicSubscriptions } from './topic-subscriptions.ts'
+import type { Arrival, TopicSubscriptions } from './topic-subscriptions.ts'
 import type { Caller, Topic } from './topic-table.ts'
 import { deniedMarker, topicId } from './topic-wire.ts'
 
@@ -27,6 +31,12 @@ const confirmDelayMs = 5
  */
 const unhurriedMs = 250
 
+/** The parts of a lane that route it by key. */
+interface KeyRouting {
+  readonly filter: FilterSender
+  readonly stubs: StubReader
+}
+
 /** Receives one publisher's messages of one contract. The lane is named after the contract. */
 export class InboundFeed {
   readonly #channel: PeerChannel
@@ -35,6 +45,9 @@ export class InboundFeed {
   readonly #environment: Environment
   readonly #caller: Caller
   readonly #headers = new HeaderDecoder()
+  readonly #takesFilters: () => boolean
+  /** Null until the first message of a contract to which this node subscribes. */
+  #routing: KeyRouting | null = null
   #origin: Origin | null = null
   #method: string | null = null
   #subscriptions: TopicSubscriptions | undefined
@@ -54,7 +67,9 @@ export class InboundFeed {
     lane: IncomingLane,
     subscriber: Subscriber,
     environment: Environment,
+    takesFilters: () => boolean,
   ) {
+    this.#takesFilters = takesFilters
     this.#channel = channel
     this.#lane = lane
     this.#subscriber = subscriber
@@ -70,8 +85,10 @@ export class InboundFeed {
     const reader = new ByteReader(bytes, start, end)
     const bits = reader.u8()
     const envelope = this.#headers.decode(reader, bytes)
-    const subscriptions = this.#subscriptionsOf(envelope)
     const isGap = (bits & envelopeBit.gap) !== 0
+    if (isGap && envelope.method === stubsMethod && type === messageFrame.message)
+      return this.#readStubs(reader, sequence)
+    const subscriptions = this.#subscriptionsOf(envelope)
     const isDenial = !isGap && reader.remaining > 0 && bytes[reader.offset] === deniedMarker
     const key = isGap || isDenial ? undefined : subscriptions?.keys.read(reader, bytes)
     if (type !== messageFrame.message || reader.failed)
@@ -82,19 +99,16 @@ export class InboundFeed {
     if (key === undefined || subscriptions === undefined) return this.#delivered(sequence)
 
     const { turn } = this.#environment
-    const { budget, drain } = this.#subscriber
+    const { budget } = this.#subscriber
     const backlogBytes = budget.bytes
     turn.begin()
-    const pending = subscriptions.receive({
-      caller,
-      key,
-      sequence,
-      envelope,
-      epoch: this.#isBeforeCutOff ? drain.epoch - 1 : drain.epoch,
-      origin: this.#origin ?? this.#createOrigin(subscriptions.topic),
-      bytes: payloadView(bytes, reader.offset, end),
-      cbor: (bits & envelopeBit.cbor) !== 0,
-    })
+    const { filter } = this.#routing ?? this.#startRouting(subscriptions.interest)
+    const { stats } = subscriptions.topic
+    const { received } = stats
+    const payload = payloadView(bytes, reader.offset, end)
+    filter.copies += 1
+    const pending = this.#receive(subscriptions, key, sequence, envelope, bits, payload)
+    if (stats.received === received) filter.unwanted()
     if (pending !== null) return void this.#pauseFor(pending, sequence)
     this.#delivered(sequence)
     this.#burstBytes += budget.bytes - backlogBytes
@@ -104,6 +118,10 @@ export class InboundFeed {
       this.#pause()
       turn.whenNext(this.#resume)
     }
+  }
+
+  fetched(batch: number, reader: ByteReader): boolean {
+    return this.#routing?.stubs.fetched(batch, reader) === true
   }
 
   cutOff(): void {
@@ -119,6 +137,12 @@ export class InboundFeed {
   closed(): void {
     this.#isClosed = true
     this.#unhurried?.cancel()
+    this.ended()
+  }
+
+  ended(): void {
+    this.#routing?.filter.close()
+    this.#routing?.stubs.close()
   }
 
   /** Whether the lane's latest frame had arrived at the cut-off. */
@@ -132,6 +156,66 @@ export class InboundFeed {
       this.#subscriptions = this.#subscriber.find(topicId(this.#lane.name, method ?? ''))
     }
     return this.#subscriptions
+  }
+
+  #startRouting(interest: Interest): KeyRouting {
+    const { stream } = this.#lane
+    this.#routing = {
+      filter: new FilterSender(interest, this.#channel, stream, this.#takesFilters),
+      stubs: new StubReader(interest, this.#channel, stream, this.#environment.scheduler),
+    }
+    return this.#routing
+  }
+
+  #receive(
+    subscriptions: TopicSubscriptions,
+    key: Arrival['key'],
+    sequence: number,
+    envelope: Envelope,
+    bits: number,
+    bytes: Uint8Array,
+  ): Promise<unknown> | null {
+    const { epoch } = this.#subscriber.drain
+    return subscriptions.receive({
+      caller: this.#caller,
+      key,
+      sequence,
+      envelope,
+      lane: (this.#routing as KeyRouting).stubs,
+      epoch: this.#isBeforeCutOff ? epoch - 1 : epoch,
+      origin: this.#origin ?? this.#createOrigin(subscriptions.topic),
+      bytes,
+      cbor: (bits & envelopeBit.cbor) !== 0,
+    })
+  }
+
+  #readStubs(reader: ByteReader, sequence: number): void {
+    const batch = decodeStubs(reader)
+    const interest = this.#subscriber.interestIn(this.#lane.name)
+    if (batch === null || interest === undefined)
+      return this.#channel.broken('malformed or unrequested topic stubs')
+    const { filter, stubs } = this.#routing ?? this.#startRouting(interest)
+    filter.stubs(batch.stubs.length)
+    const pending = stubs.read(batch, (message, index) => {
+      filter.fetched()
+      // The fraction keeps the ids of the messages of one frame apart.
+      return this.#receiveFetched(message, (1_000 * sequence + index + 1) / 1_000)
+    })
+    if (pending === null) this.#delivered(sequence)
+    else void this.#pauseFor(pending, sequence)
+  }
+
+  #receiveFetched(bytes: Uint8Array, sequence: number): Promise<unknown> | null {
+    const reader = new ByteReader(bytes)
+    const bits = reader.u8()
+    const envelope = this.#headers.decode(reader, bytes)
+    const subscriptions = this.#subscriptionsOf(envelope)
+    const key = subscriptions?.keys.read(reader, bytes)
+    if (reader.failed) this.#subscriber.reportToAll('missed', this.#caller.nodeId, this.#lane.name)
+    if (reader.failed || key === undefined || subscriptions === undefined) return null
+    this.#environment.turn.begin()
+    const payload = payloadView(bytes, reader.offset, bytes.length)
+    return this.#receive(subscriptions, key, sequence, envelope, bits, payload)
   }
 
   #createOrigin({ handlers }: Topic): Origin {
@@ -159,6 +243,7 @@ export class InboundFeed {
   readonly #resume = (): void => {
     this.#burstBytes = 0
     this.#subscriber.paused.delete(this)
+    this.#routing?.stubs.passed()
     if (!this.#isClosed) this.#lane.resume()
   }
 
@@ -167,6 +252,7 @@ export class InboundFeed {
     const { scheduler } = this.#environment
     const { session } = this.#channel
     this.#deliveredSequence = sequence
+    this.#routing?.stubs.passed()
     // After a pause, the frame's ACK may have left already, and with it the knowledge of whether it was awaited.
     if (this.#lane.isAwaited === false && !wasPaused) {
       if (!isFirst) return
@@ -191,7 +277,9 @@ export class InboundFeed {
     this.#hurry()
     if (this.#confirmedSequence === this.#deliveredSequence) return
     this.#confirmedSequence = this.#deliveredSequence
-    if (!this.#isClosed)
-      this.#channel.mark(messageFrame.started, this.#lane.stream, this.#confirmedSequence)
+    if (this.#isClosed) return
+    this.#routing?.stubs.confirm()
+    this.#routing?.filter.review()
+    this.#channel.mark(messageFrame.started, this.#lane.stream, this.#confirmedSequence)
   }
 }

@@ -68,9 +68,13 @@ export class PeerTable {
     return [...this.#peers.values()]
   }
 
+  find(nodeId: NodeId, bootId: string): Peer | undefined {
+    return this.#peers.get(keyOf(nodeId, bootId))
+  }
+
   /** Finds or adds the process that has sent a status. @throws `LIMIT_PENDING` */
   sender(nodeId: NodeId, bootId: string): Peer {
-    const known = this.#peers.get(keyOf(nodeId, bootId))
+    const known = this.find(nodeId, bootId)
     if (known !== undefined) return known
     if (this.#peers.size >= this.#listedCount + unlistedMax) {
       throw new NodosumError('ERR_NODOSUM_LIMIT_PENDING', 'too many unknown processes use topics')

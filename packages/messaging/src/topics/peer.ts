@@ -36,6 +36,8 @@ export class Peer {
   isSyncing = false
   /** False while its latest status says that it has never published. */
   isPublisher = true
+  /** Whether its status says that it can be given a filter. */
+  takesFilters = false
   /** Whether a witness has reported that it publishes. */
   isWitnessed = false
   /** The time of the last gap since it was cut off. Null if there was none. */

@@ -17,6 +17,7 @@ import { burstBytesMax, copyOverheadBytes } from '../overload/broadcast-budget.t
 import { tracedFailure, withTrace } from '../receive/tracing.ts'
 import { encodeHeaders } from '../wire/envelope.ts'
 import { type ConfirmedCopy, type Feeds, isUnconfirmed } from './feeds.ts'
+import type { Address } from './keys/key-hashes.ts'
 import type { Peer } from './peer.ts'
 import { PrefixCache } from './prefix-cache.ts'
 import type { Pace } from './publish-pacer.ts'
@@ -34,10 +35,9 @@ const resolved = Promise.resolve()
 const keptShare = 1 / 16
 
 /** One call of `publish`. */
-interface Publication {
+interface Publication extends Address {
   readonly topic: Topic
   readonly method: TopicMethod
-  readonly values: readonly string[]
   readonly payload: unknown
   /** Set once the payload is encoded. */
   payloadBytes: number
@@ -102,7 +102,8 @@ export class Publisher {
   ): Promise<void> {
     const values = parseKey('publish', method, key) as readonly string[]
     const topic = this.#topics.admit('publish', method)
-    const call = { topic, method, values, payload, payloadBytes: 0 }
+    const labels = adapterMarkOf(method)?.labelsOf?.(key, payload)
+    const call = { topic, method, values, labels, payload, payloadBytes: 0 }
     const { outgoing, tracing } = this.#environment
     if (outgoing === null && tracing === null) return this.#send(call, options)
     return this.#intercept(call, options)
@@ -175,7 +176,7 @@ export class Publisher {
     if (this.#discovery === undefined) this.#discover(topic)
     if (isValidated && this.#discovery === null && this.#held.isEmpty) {
       return this.#whenAnnounced(
-        this.#feeds.send(topic, prefix, payload, includeSelf, pace) ?? resolved,
+        this.#feeds.send(topic, call, prefix, payload, includeSelf, pace) ?? resolved,
         pace,
       )
     }
@@ -183,7 +184,7 @@ export class Publisher {
     const ready = this.#whenSendable(call.payloadBytes + prefix.length)?.then(() => held) ?? held
     const send = (owned: EncodedPayload): Promise<void> | null => {
       if (this.#discovery !== null) this.#kept.push([topic, prefix, owned])
-      return this.#feeds.send(topic, prefix, owned, includeSelf, pace)
+      return this.#feeds.send(topic, call, prefix, owned, includeSelf, pace)
     }
     return this.#whenAnnounced(this.#hold(call, prefix, ready, send), pace)
   }

@@ -246,6 +246,7 @@ export class StatusExchange {
       witnessed: this.#peers.witnessed(),
       hasEnded,
       isPublisher: this.#isPublisher || !this.#mayAwaitAnnouncement,
+      takesFilters: !this.#isClient,
       ...(this.#isClient && { isClient: true, departed: [], cutOff: [] }),
     }
   }
@@ -257,6 +258,7 @@ export class StatusExchange {
     // Never null, which access rules read as this node's own certificate.
     peer.identity = identity ?? ''
     const nowMs = this.#deps.environment.scheduler.nowMs()
+    peer.takesFilters = status.takesFilters === true
     peer.denied = status.denied ?? []
     if (status.hasEnded) peer.endedMs ??= nowMs
     if (this.#isClient || nowMs - this.self.firstSeenMs < joinMs)

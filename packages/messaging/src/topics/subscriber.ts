@@ -16,6 +16,7 @@ import { addAbortListener, removeAbortListener } from './abort-listeners.ts'
 import { mergeMs } from './gap-merger.ts'
 import { HandlerSubscription, type TopicHandler } from './handler-subscription.ts'
 import { IteratorSubscription } from './iterator-subscription.ts'
+import { Interest } from './keys/interest.ts'
 import type { Peer } from './peer.ts'
 import type { StatusExchange } from './status-exchange.ts'
 import { TopicSubscriptions } from './topic-subscriptions.ts'
@@ -54,6 +55,8 @@ export class Subscriber {
   readonly #topics: TopicTable
   readonly #exchange: StatusExchange
   readonly #announced = new Map<string, Announced>()
+  /** By contract, of which `TopicTable` admits a limited number. */
+  readonly #interests = new Map<string, Interest>()
   #count = 0
   /** Runs while a client has subscriptions. */
   #clientTimer: TimerHandle | null = null
@@ -108,6 +111,11 @@ export class Subscriber {
     return this.#announced.get(topicId)?.subscriptions
   }
 
+  /** Returns undefined if this node has never subscribed to the contract. */
+  interestIn(contract: string): Interest | undefined {
+    return this.#interests.get(contract)
+  }
+
   /** Returns the topics whose first `subscribe` has resolved, which are those that a gap would concern now. */
   ready(): TopicSubscriptions[] {
     return [...this.#announced.values()]
@@ -153,6 +161,7 @@ export class Subscriber {
     this.#closed = error
     this.#clientTimer?.cancel()
     this.#withdraw([...this.#announced.keys()])
+    for (const interest of this.#interests.values()) interest.close()
   }
 
   get #isClient(): boolean {
@@ -183,10 +192,14 @@ export class Subscriber {
 
   #announce(topic: Topic): Announced {
     const { scheduler } = this.#environment
+    const { application } = topic.handlers
+    const interest = this.#interests.get(application) ?? new Interest(scheduler)
+    this.#interests.set(application, interest)
     const subscriptions = new TopicSubscriptions(
       topic,
       this.#environment,
       this.budget,
+      interest,
       this.drain,
       () => {
         this.#count -= 1

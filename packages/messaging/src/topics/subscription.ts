@@ -13,6 +13,7 @@ import {
 import type { Envelope } from '../wire/envelope.ts'
 import { addAbortListener, removeAbortListener } from './abort-listeners.ts'
 import { CatchUp } from './catch-up.ts'
+import type { StubReader } from './keys/stub-reader.ts'
 import type { Topic } from './topic-table.ts'
 
 /** How far one subscription may fall behind, in unread messages or unfinished handlers. */
@@ -35,6 +36,8 @@ export interface Delivery extends SharedPayload {
   readonly origin: Origin
   readonly sequence: number
   readonly envelope: Envelope
+  /** Its lane, which must know of a message that is still on its way to an adapter. */
+  readonly lane: Pick<StubReader, 'delayed'>
   /** `TopicDrain.epoch` when it arrived. */
   readonly epoch: number
 }

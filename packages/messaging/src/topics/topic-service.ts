@@ -75,7 +75,9 @@ export class TopicService {
   }
 
   receiver(channel: PeerChannel, lane: IncomingLane): InboundFeed {
-    return new InboundFeed(channel, lane, this.subscriber, this.#environment)
+    const { peer, peerBootId } = channel.session
+    const takesFilters = (): boolean => this.peers.find(peer, peerBootId)?.takesFilters === true
+    return new InboundFeed(channel, lane, this.subscriber, this.#environment, takesFilters)
   }
 
   subscribers({ application, name }: TopicMethod): string[] {
@@ -132,6 +134,7 @@ export class TopicService {
       }
     }
     this.publisher.stop(closed())
+    this.feeds.stopStubs()
     await until(() => this.publisher.hasEnded && this.feeds.isSettled(this.exchange.self))
     this.#gaps.flush()
     this.subscriber.close(closed())

@@ -4,10 +4,12 @@ import type { TopicMethod } from '../contracts/method.ts'
 import type { LossReason } from '../contracts/topic-calls.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { TopicDrain } from '../environment/topic-drain.ts'
+import { adapterMarkOf } from '../middleware/adapter-mark.ts'
 import type { BroadcastBudget } from '../overload/broadcast-budget.ts'
 import { GapMerger } from './gap-merger.ts'
 import { type CachedKey, KeyCache } from './key-cache.ts'
 import { KeyIndex } from './key-index.ts'
+import { type Interest, Labels } from './keys/interest.ts'
 import type { BaseSubscription, Delivery, SubscriptionOwner } from './subscription.ts'
 import type { Caller, Topic } from './topic-table.ts'
 import type { WireKey } from './topic-wire.ts'
@@ -23,7 +25,8 @@ const dropCodes = {
 } as const
 
 /** A message as it arrives. Its payload is decoded only if a subscription matches. */
-export interface Arrival extends Pick<Delivery, 'origin' | 'sequence' | 'envelope' | 'epoch'> {
+export interface Arrival
+  extends Pick<Delivery, 'origin' | 'sequence' | 'envelope' | 'lane' | 'epoch'> {
   readonly caller: Caller
   readonly key: CachedKey<readonly Group[]>
   readonly bytes: Uint8Array
@@ -43,6 +46,8 @@ export class TopicSubscriptions implements SubscriptionOwner {
   readonly topic: Topic
   readonly environment: Environment
   readonly budget: BroadcastBudget
+  /** Shared by the topics of its contract. */
+  readonly interest: Interest
   /** Recent keys with their matches. */
   readonly keys: KeyCache<readonly Group[]> = new KeyCache()
   /** When the first `subscribe` resolved. Nothing is promised for earlier messages. */
@@ -50,6 +55,8 @@ export class TopicSubscriptions implements SubscriptionOwner {
   isClosed = false
   /** By definition, because two modules may declare the same topic with different schemas. */
   readonly #indexes = new Map<TopicMethod, KeyIndex<BaseSubscription>>()
+  /** Those of the subscriptions that an adapter has narrowed. */
+  readonly #labels = new Map<BaseSubscription, Labels>()
   readonly #gaps: GapMerger
   readonly #drain: TopicDrain
   readonly #removed: () => void
@@ -58,12 +65,14 @@ export class TopicSubscriptions implements SubscriptionOwner {
     topic: Topic,
     environment: Environment,
     budget: BroadcastBudget,
+    interest: Interest,
     drain: TopicDrain,
     removed: () => void,
   ) {
     this.topic = topic
     this.environment = environment
     this.budget = budget
+    this.interest = interest
     this.#gaps = new GapMerger(topic, environment)
     this.#drain = drain
     this.#removed = removed
@@ -75,6 +84,11 @@ export class TopicSubscriptions implements SubscriptionOwner {
     index.add(subscription)
     this.keys.clear()
     this.topic.stats.subscriptions += 1
+    const narrow = adapterMarkOf(subscription.method)?.narrow
+    if (narrow === undefined) return this.interest.add(this.#hashOf(subscription))
+    const labels = new Labels(this.interest, this.topic.id)
+    this.#labels.set(subscription, labels)
+    narrow(labels)
   }
 
   remove(subscription: BaseSubscription): void {
@@ -83,6 +97,8 @@ export class TopicSubscriptions implements SubscriptionOwner {
     this.keys.clear()
     if (index?.isEmpty) this.#indexes.delete(subscription.method)
     this.topic.stats.subscriptions -= 1
+    this.#labels.get(subscription)?.close()
+    if (!this.#labels.delete(subscription)) this.interest.keys.delete(this.#hashOf(subscription))
     this.#removed()
   }
 
@@ -137,6 +153,10 @@ export class TopicSubscriptions implements SubscriptionOwner {
     return [...this.#indexes.values()].flatMap((index) => index.all())
   }
 
+  #hashOf({ method, pattern }: BaseSubscription): number {
+    return this.interest.hashOf(this.topic.id, method.key, pattern)
+  }
+
   #match(published: WireKey): readonly Group[] {
     let groups: readonly Group[] = []
     for (const [method, index] of this.#indexes) {
@@ -173,7 +193,7 @@ export class TopicSubscriptions implements SubscriptionOwner {
       this.#drop('invalid', arrival, matches)
       return null
     }
-    const { origin, sequence, envelope, epoch, bytes } = arrival
+    const { origin, sequence, envelope, lane, epoch, bytes } = arrival
     const delivery = {
       payload: result.value,
       isShared: matches.length > 1,
@@ -181,6 +201,7 @@ export class TopicSubscriptions implements SubscriptionOwner {
       origin,
       sequence,
       envelope,
+      lane,
       epoch,
       bytes: bytes.length,
       copies: 0,

@@ -85,6 +85,8 @@ export interface Status {
   readonly isPublisher: boolean
   /** The boot ids of lost processes that told the sender that they publish. */
   readonly witnessed: readonly string[]
+  /** The sender understands the frames that route by key. */
+  readonly takesFilters?: boolean
   /** The sender only asks for the receiver's topics, and is not to be followed. */
   readonly isClient?: boolean
   /** In a reply to a client: those of `topics` on which the sender's access rules deny the client's messages. */

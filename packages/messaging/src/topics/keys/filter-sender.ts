@@ -1,0 +1,108 @@
+import type { PeerChannel } from '../../session/peer-channel.ts'
+import { topicFrame } from '../../wire/topic-frames.ts'
+import { FilterCredit } from './filter-credit.ts'
+import type { Interest, InterestedLane } from './interest.ts'
+import { encodeHashes, type KeyFilter } from './key-wire.ts'
+
+/** An announcement costs a further message for each of these. */
+const announcementBytes = 1_024
+
+/** Gives one publisher a filter, and keeps it current, for as long as that saves more messages than it costs. */
+export class FilterSender implements InterestedLane {
+  /** The copies since the credit was last brought up to date. */
+  copies = 0
+  readonly #interest: Interest
+  readonly #channel: PeerChannel
+  readonly #stream: number
+  readonly #takesFilters: () => boolean
+  readonly #credit = new FilterCredit()
+  #announcements: number
+  #sent: KeyFilter | null = null
+
+  constructor(
+    interest: Interest,
+    channel: PeerChannel,
+    stream: number,
+    takesFilters: () => boolean,
+  ) {
+    this.#interest = interest
+    this.#channel = channel
+    this.#stream = stream
+    this.#takesFilters = takesFilters
+    this.#announcements = interest.announcements
+    interest.lanes.set(channel.session.peer, this)
+  }
+
+  /** Call it for a copy that no subscription wanted. */
+  unwanted(): void {
+    const { keys } = this.#interest
+    this.#update()
+    this.#credit.unwanted()
+    if (!this.#credit.buys(keys.filterBytes, keys.isCurrent(this.#sent))) return
+    const filter = this.#takesFilters() && this.#interest.expectStubs() ? keys.filter() : null
+    if (filter === null) return this.#withdraw()
+    const { shapes, hashes } = filter
+    if (!this.#fits(4 * shapes.length + hashes.bits.length)) return this.#withdraw()
+    this.#write(topicFrame.filter, shapes.length, [encodeHashes(shapes), hashes.bits])
+    this.#sent = filter
+    this.#interest.filtered.add(this)
+  }
+
+  announce(hashes: Uint8Array): void {
+    this.#update()
+    this.#credit.announcements(Math.floor(hashes.length / announcementBytes), true)
+    if (this.#credit.isSpent || !this.#fits(hashes.length)) this.#withdraw()
+    else this.#write(topicFrame.keys, 0, [hashes])
+  }
+
+  stubs(count: number): void {
+    this.#update()
+    this.#credit.stubs(count)
+  }
+
+  fetched(): void {
+    this.#credit.fetched()
+  }
+
+  /** Withdraws a filter that matches nearly everything, which only costs the publisher time. */
+  review(): void {
+    if (this.#sent === null) return
+    this.#update()
+    if (this.#credit.isSpent) this.#withdraw()
+  }
+
+  close(): void {
+    const { lanes, filtered } = this.#interest
+    const { peer } = this.#channel.session
+    if (lanes.get(peer) === this) lanes.delete(peer)
+    filtered.delete(this)
+    this.#sent = null
+  }
+
+  #update(): void {
+    const { announcements } = this.#interest
+    this.#credit.copies(this.copies)
+    this.#credit.announcements(announcements - this.#announcements, this.#sent !== null)
+    this.copies = 0
+    this.#announcements = announcements
+  }
+
+  /** A full control buffer would end the session. */
+  #fits(bytes: number): boolean {
+    const channel = this.#channel
+    return (
+      !channel.session.controlIsLate && bytes < channel.sizeLimit({ isControl: true }).bytesMax - 16
+    )
+  }
+
+  #withdraw(): void {
+    if (this.#sent === null) return
+    this.#sent = null
+    this.#interest.filtered.delete(this)
+    this.#write(topicFrame.filter, 0, [])
+  }
+
+  #write(type: number, number: number, body: readonly Uint8Array[]): void {
+    this.#channel.frame(type, this.#stream, number, body)
+  }
+}

@@ -1,0 +1,151 @@
+import type { Scheduler, TimerHandle } from '@nodosum/kernel'
+import type { ByteReader } from '@nodosum/kernel/internal'
+import { fitsFrame } from '../../base/size-limit.ts'
+import type { OutgoingLane } from '../../ports.ts'
+import type { PeerChannel } from '../../session/peer-channel.ts'
+import { envelopeBit } from '../../wire/envelope.ts'
+import { type TopicLaneListener, topicFrame } from '../../wire/topic-frames.ts'
+import { topicsApplication } from '../../wire/topics-application.ts'
+import type { KeptMessage, KeptMessages } from './kept-messages.ts'
+import type { Route } from './key-hashes.ts'
+import { decodeFilter, decodeHashes, encodeStubs, type KeyFilter, stubsMax } from './key-wire.ts'
+
+/** Frees the memory of stubs that no copy follows, and bounds the delay if an announcement is lost. */
+const stubDelayMaxMs = 30_000
+
+/** A subscriber may fetch a whole batch at once, which must fit in the smallest control buffer. */
+const batchBytesMax = 262_144
+
+/** Sends stubs in the place of the messages that one subscriber's filter does not match, and answers its fetches. */
+export class StubSender implements TopicLaneListener {
+  readonly #kept: KeptMessages
+  readonly #scheduler: Scheduler
+  readonly #send: (batch: Uint8Array) => void
+  /** The subscriber keeps a filter current only for as long as the lane on which it came. */
+  #filter: (KeyFilter & { readonly lane: OutgoingLane }) | null = null
+  #waiting: KeptMessage[] = []
+  #waitingBytes = 0
+  #timer: TimerHandle | null = null
+  /** The batches that the subscriber has yet to see, oldest first. Bounded by `KeptMessages`. */
+  readonly #sent = new Map<number, readonly KeptMessage[]>()
+
+  constructor(kept: KeptMessages, scheduler: Scheduler, send: (batch: Uint8Array) => void) {
+    this.#kept = kept
+    this.#scheduler = scheduler
+    this.#send = send
+  }
+
+  get isFiltering(): boolean {
+    return this.#filter !== null && !this.#filter.lane.closed
+  }
+
+  get hasWaiting(): boolean {
+    return this.#waiting.length > 0
+  }
+
+  wants({ shape, hashes }: Route): boolean {
+    const filter = this.#filter
+    if (filter === null || !filter.shapes.includes(shape)) return true
+    for (const hash of hashes) if (filter.hashes.has(hash)) return true
+    return false
+  }
+
+  add(message: KeptMessage): void {
+    this.#kept.take(message)
+    this.#waitingBytes += message.bytes
+    if (this.#waiting.push(message) === stubsMax || this.#waitingBytes >= batchBytesMax)
+      this.flush()
+    else this.#timer ??= this.#scheduler.after(stubDelayMaxMs, this.flush)
+  }
+
+  /** Sends the waiting stubs. Call it before each copy, which must not overtake them. */
+  readonly flush = (): void => {
+    const messages = this.#waiting
+    if (messages.length === 0) return
+    this.#waiting = []
+    this.#waitingBytes = 0
+    this.#timer?.cancel()
+    this.#timer = null
+    const id = this.#kept.nextBatchId()
+    const nowMs = this.#scheduler.nowMs()
+    const stubs = messages.map(({ leftMs, route: { hashes } }) => ({
+      ageMs: nowMs - (leftMs ?? nowMs),
+      hashes,
+    }))
+    this.#sent.set(id, messages)
+    this.#send(encodeStubs({ id, stubs }))
+  }
+
+  control(
+    channel: PeerChannel,
+    lane: OutgoingLane,
+    type: number,
+    number: number,
+    reader: ByteReader,
+  ): string | null {
+    if (type === topicFrame.seen) this.#release(number)
+    else if (type === topicFrame.fetch) {
+      if (reader.remaining !== 1) return 'is malformed'
+      this.#answer(channel, lane, number, reader.u8())
+    } else {
+      const isValid =
+        type === topicFrame.keys ? this.#addKeys(reader) : this.#replace(lane, number, reader)
+      if (!isValid) return 'is malformed'
+      if (this.#waiting.some(({ route }) => this.wants(route))) this.flush()
+    }
+    return null
+  }
+
+  /** No new key will be announced, so no stub may wait for that. */
+  laneClosed(): void {
+    this.#filter = null
+    this.#scheduler.immediate(this.flush)
+  }
+
+  /** Unconfirmed stubs end as a gap, like unconfirmed copies. */
+  sessionLost(): void {
+    this.#release(Number.POSITIVE_INFINITY)
+    this.laneClosed()
+  }
+
+  /** The subscriber still learns of every message, and reports a gap if it wants one. */
+  close(): void {
+    this.#filter = null
+    this.flush()
+    this.#release(Number.POSITIVE_INFINITY)
+  }
+
+  #replace(lane: OutgoingLane, shapeCount: number, reader: ByteReader): boolean {
+    const isWithdrawal = shapeCount === 0 && reader.remaining === 0
+    const filter = isWithdrawal ? null : decodeFilter(reader, shapeCount)
+    this.#filter = filter && { ...filter, lane }
+    return isWithdrawal || filter !== null
+  }
+
+  #addKeys(reader: ByteReader): boolean {
+    const hashes = decodeHashes(reader)
+    for (const hash of hashes ?? []) this.#filter?.hashes.add(hash)
+    return hashes !== null
+  }
+
+  #answer(channel: PeerChannel, { stream }: OutgoingLane, batch: number, index: number): void {
+    const message = this.#sent.get(batch)?.[index]
+    const { bytesMax } = channel.sizeLimit({ isControl: true })
+    const canSend =
+      message !== undefined &&
+      fitsFrame(message.payload.bytes.length, message.prefix, bytesMax) &&
+      channel.replies.hasCapacity(topicsApplication, message.bytes)
+    if (!canSend) return channel.frame(topicFrame.fetched, stream, batch, [Uint8Array.of(index)])
+    const { prefix, payload } = message
+    const head = Uint8Array.of(index, envelopeBit.headers | (payload.cbor ? envelopeBit.cbor : 0))
+    channel.frame(topicFrame.fetched, stream, batch, [head, prefix, payload.bytes])
+  }
+
+  #release(lastId: number): void {
+    for (const [id, messages] of this.#sent) {
+      if (id > lastId) return
+      this.#sent.delete(id)
+      for (const message of messages) this.#kept.give(message)
+    }
+  }
+}
