@@ -237,6 +237,7 @@ requirements:
       - tests/topics/failures.test.ts
       - tests/topics/backpressure.test.ts
       - packages/adapters/test/socket-io.test.ts
+      - packages/adapters/test/socket-io-routing.test.ts
       - packages/adapters/test/graphql.test.ts
       - tests/combinations/combinations.test.ts
       - tests/combinations/table.test.ts
