@@ -69,7 +69,10 @@ export class Feed {
       changed: deps.changed,
       refused: () => this.confirmed.skipped(scheduler.nowMs()),
     })
-    this.stubs = new StubSender(deps.kept, scheduler, (batch) => this.#sendStubs(batch))
+    this.stubs = new StubSender(deps.kept, scheduler, {
+      send: (batch) => this.#sendStubs(batch),
+      mayRead: ({ topic }) => topic.authorize(environment.access, 'subscribe', peer) === null,
+    })
     lane.topicListener = this.stubs
   }
 
@@ -115,11 +118,11 @@ export class Feed {
 
   /** @param error set if this node closes, and not the subscription */
   close(error?: NodosumError): void {
-    this.stubs.close()
     this.#closed =
       error ??
       new NodosumError('ERR_NODOSUM_NOT_CONNECTED', `${this.peer.nodeId} no longer subscribes`)
     this.#denialTimer?.cancel()
+    this.stubs.close()
     this.lane.close(this.#closed)
   }
 

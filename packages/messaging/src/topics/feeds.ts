@@ -117,7 +117,7 @@ export class Feeds {
       if (stubs.isFiltering && address !== null && !isFlood && kept !== null) {
         route ??= routeOf(topic.id, address)
         if (!stubs.wants(route)) {
-          kept ??= this.#deps.kept.keep(route, prefix, payload)
+          kept ??= this.#deps.kept.keep(topic, route, prefix, payload, feeds.length)
           if (kept !== null) {
             stubs.add(kept)
             continue

@@ -159,9 +159,12 @@ export class InboundFeed {
   }
 
   #startRouting(interest: Interest): KeyRouting {
-    const { stream } = this.#lane
+    const { stream, name } = this.#lane
+    // Keys can be guessed from their hashes, so a denied publisher gets none.
+    const mayFilter = (): boolean =>
+      this.#takesFilters() && !this.#subscriber.denies(name, this.#caller)
     this.#routing = {
-      filter: new FilterSender(interest, this.#channel, stream, this.#takesFilters),
+      filter: new FilterSender(interest, this.#channel, stream, mayFilter),
       stubs: new StubReader(interest, this.#channel, stream, this.#environment.scheduler),
     }
     return this.#routing

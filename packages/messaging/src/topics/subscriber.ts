@@ -20,7 +20,7 @@ import { Interest } from './keys/interest.ts'
 import type { Peer } from './peer.ts'
 import type { StatusExchange } from './status-exchange.ts'
 import { TopicSubscriptions } from './topic-subscriptions.ts'
-import type { Topic, TopicTable } from './topic-table.ts'
+import type { Caller, Topic, TopicTable } from './topic-table.ts'
 
 const subscriptionsMax = 1_000_000
 
@@ -114,6 +114,16 @@ export class Subscriber {
   /** Returns undefined if this node has never subscribed to the contract. */
   interestIn(contract: string): Interest | undefined {
     return this.#interests.get(contract)
+  }
+
+  /** Whether access rules deny the caller's messages on a topic of the contract to which this node subscribes. */
+  denies(contract: string, caller: Caller): boolean {
+    const { access } = this.#environment
+    if (access === null) return false
+    return [...this.#announced.values()].some(
+      ({ subscriptions: { topic } }) =>
+        topic.handlers.application === contract && topic.wouldDeny(access, caller),
+    )
   }
 
   /** Returns the topics whose first `subscribe` has resolved, which are those that a gap would concern now. */

@@ -44,7 +44,7 @@ export class FilterCredit {
   /**
    * Whether to send a filter now. Each filter has to be earned anew.
    *
-   * @param isRepeat whether the publisher has this very filter, unless it has lost it
+   * @param isRepeat whether few keys have changed since the last one
    */
   buys(filterBytes: number, isRepeat: boolean): boolean {
     const price = priceMin + (filterBytes >>> 10)

@@ -14,21 +14,16 @@ export class FilterSender implements InterestedLane {
   readonly #interest: Interest
   readonly #channel: PeerChannel
   readonly #stream: number
-  readonly #takesFilters: () => boolean
+  readonly #mayFilter: () => boolean
   readonly #credit = new FilterCredit()
   #announcements: number
   #sent: KeyFilter | null = null
 
-  constructor(
-    interest: Interest,
-    channel: PeerChannel,
-    stream: number,
-    takesFilters: () => boolean,
-  ) {
+  constructor(interest: Interest, channel: PeerChannel, stream: number, mayFilter: () => boolean) {
     this.#interest = interest
     this.#channel = channel
     this.#stream = stream
-    this.#takesFilters = takesFilters
+    this.#mayFilter = mayFilter
     this.#announcements = interest.announcements
     interest.lanes.set(channel.session.peer, this)
   }
@@ -38,8 +33,11 @@ export class FilterSender implements InterestedLane {
     const { keys } = this.#interest
     this.#update()
     this.#credit.unwanted()
-    if (!this.#credit.buys(keys.filterBytes, keys.isCurrent(this.#sent))) return
-    const filter = this.#takesFilters() && this.#interest.expectStubs() ? keys.filter() : null
+    const isRepeat = keys.isCurrent(this.#sent)
+    if (!this.#credit.buys(keys.filterBytes, isRepeat)) return
+    // One busy key may have been deleted among many that stay.
+    if (isRepeat) keys.discardFilter()
+    const filter = this.#mayFilter() && this.#interest.expectStubs() ? keys.filter() : null
     if (filter === null) return this.#withdraw()
     const { shapes, hashes } = filter
     if (!this.#fits(4 * shapes.length + hashes.bits.length)) return this.#withdraw()
@@ -51,7 +49,7 @@ export class FilterSender implements InterestedLane {
   announce(hashes: Uint8Array): void {
     this.#update()
     this.#credit.announcements(Math.floor(hashes.length / announcementBytes), true)
-    if (this.#credit.isSpent || !this.#fits(hashes.length)) this.#withdraw()
+    if (this.#credit.isSpent || !this.#fits(hashes.length) || !this.#mayFilter()) this.#withdraw()
     else this.#write(topicFrame.keys, 0, [hashes])
   }
 

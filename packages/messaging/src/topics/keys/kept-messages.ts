@@ -2,6 +2,7 @@ import type { Scheduler } from '@nodosum/kernel'
 import type { EncodedPayload } from '@nodosum/kernel/codec'
 import { toOwnedPayload } from '@nodosum/kernel/codec/internal'
 import { copyOverheadBytes } from '../../overload/broadcast-budget.ts'
+import type { Topic } from '../topic-table.ts'
 import type { Route } from './key-hashes.ts'
 
 /** The share of `memoryBytesMax` above which every subscriber gets copies. */
@@ -12,6 +13,7 @@ const referenceBytes = 8
 
 /** A message that at least one subscriber gets as a stub. */
 export interface KeptMessage {
+  readonly topic: Topic
   readonly route: Route
   readonly prefix: Uint8Array
   readonly payload: EncodedPayload
@@ -37,21 +39,28 @@ export class KeptMessages {
   }
 
   /** Returns null if there is no room. The caller must `take` the message. */
-  keep(route: Route, prefix: Uint8Array, payload: EncodedPayload): KeptMessage | null {
-    const bytes = prefix.length + payload.bytes.length + copyOverheadBytes
+  keep(
+    topic: Topic,
+    route: Route,
+    prefix: Uint8Array,
+    payload: EncodedPayload,
+    subscribers: number,
+  ): KeptMessage | null {
+    const bytes =
+      prefix.length + payload.bytes.length + copyOverheadBytes + subscribers * referenceBytes
     if (this.isStopped || this.bytes + bytes > this.maxBytes) return null
     const owned = toOwnedPayload(payload)
-    const message = { route, prefix, payload: owned, bytes, leftMs: null, holders: 0 }
+    const message = { topic, route, prefix, payload: owned, bytes, leftMs: null, holders: 0 }
     if (this.#ofThisTurn.push(message) === 1) this.#scheduler.immediate(this.#endTurn)
     return message
   }
 
   take(message: KeptMessage): void {
-    this.bytes += referenceBytes + (message.holders++ === 0 ? message.bytes : 0)
+    if (message.holders++ === 0) this.bytes += message.bytes
   }
 
   give(message: KeptMessage): void {
-    this.bytes -= referenceBytes + (--message.holders === 0 ? message.bytes : 0)
+    if (--message.holders === 0) this.bytes -= message.bytes
   }
 
   /** No id is used twice, so a late fetch cannot get a message of the feed that has taken over its lane. */

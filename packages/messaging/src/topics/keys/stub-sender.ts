@@ -1,4 +1,4 @@
-import type { Scheduler, TimerHandle } from '@nodosum/kernel'
+import type { ErrorCode, Scheduler, TimerHandle } from '@nodosum/kernel'
 import type { ByteReader } from '@nodosum/kernel/internal'
 import { fitsFrame } from '../../base/size-limit.ts'
 import type { OutgoingLane } from '../../ports.ts'
@@ -16,11 +16,17 @@ const stubDelayMaxMs = 30_000
 /** A subscriber may fetch a whole batch at once, which must fit in the smallest control buffer. */
 const batchBytesMax = 262_144
 
+interface StubFeed {
+  send(batch: Uint8Array): void
+  /** Asks the access rules, which may have changed since the stub. */
+  mayRead(message: KeptMessage): boolean
+}
+
 /** Sends stubs in the place of the messages that one subscriber's filter does not match, and answers its fetches. */
 export class StubSender implements TopicLaneListener {
   readonly #kept: KeptMessages
   readonly #scheduler: Scheduler
-  readonly #send: (batch: Uint8Array) => void
+  readonly #feed: StubFeed
   /** The subscriber keeps a filter current only for as long as the lane on which it came. */
   #filter: (KeyFilter & { readonly lane: OutgoingLane }) | null = null
   #waiting: KeptMessage[] = []
@@ -29,10 +35,10 @@ export class StubSender implements TopicLaneListener {
   /** The batches that the subscriber has yet to see, oldest first. Bounded by `KeptMessages`. */
   readonly #sent = new Map<number, readonly KeptMessage[]>()
 
-  constructor(kept: KeptMessages, scheduler: Scheduler, send: (batch: Uint8Array) => void) {
+  constructor(kept: KeptMessages, scheduler: Scheduler, feed: StubFeed) {
     this.#kept = kept
     this.#scheduler = scheduler
-    this.#send = send
+    this.#feed = feed
   }
 
   get isFiltering(): boolean {
@@ -73,7 +79,7 @@ export class StubSender implements TopicLaneListener {
       hashes,
     }))
     this.#sent.set(id, messages)
-    this.#send(encodeStubs({ id, stubs }))
+    this.#feed.send(encodeStubs({ id, stubs }))
   }
 
   control(
@@ -130,15 +136,22 @@ export class StubSender implements TopicLaneListener {
 
   #answer(channel: PeerChannel, { stream }: OutgoingLane, batch: number, index: number): void {
     const message = this.#sent.get(batch)?.[index]
-    const { bytesMax } = channel.sizeLimit({ isControl: true })
-    const canSend =
-      message !== undefined &&
-      fitsFrame(message.payload.bytes.length, message.prefix, bytesMax) &&
-      channel.replies.hasCapacity(topicsApplication, message.bytes)
-    if (!canSend) return channel.frame(topicFrame.fetched, stream, batch, [Uint8Array.of(index)])
+    const refusal = message === undefined ? null : this.#refusalOf(message, channel)
+    if (refusal !== null) message?.topic.dropped(refusal, channel.session.peer)
+    if (message === undefined || refusal !== null)
+      return channel.frame(topicFrame.fetched, stream, batch, [Uint8Array.of(index)])
     const { prefix, payload } = message
     const head = Uint8Array.of(index, envelopeBit.headers | (payload.cbor ? envelopeBit.cbor : 0))
     channel.frame(topicFrame.fetched, stream, batch, [head, prefix, payload.bytes])
+  }
+
+  #refusalOf(message: KeptMessage, channel: PeerChannel): ErrorCode | null {
+    if (!this.#feed.mayRead(message)) return 'ERR_NODOSUM_ACL_DENIED'
+    const { bytesMax } = channel.sizeLimit({ isControl: true })
+    if (!fitsFrame(message.payload.bytes.length, message.prefix, bytesMax))
+      return 'ERR_NODOSUM_MESSAGE_TOO_LARGE'
+    const hasRoom = channel.replies.hasCapacity(topicsApplication, message.bytes)
+    return hasRoom ? null : 'ERR_NODOSUM_BACKPRESSURE'
   }
 
   #release(lastId: number): void {

@@ -1,7 +1,7 @@
 import { BloomFilter, filterBytesFor, filterHashesMax } from './bloom-filter.ts'
 import type { KeyFilter } from './key-wire.ts'
 
-/** A filter is rebuilt once this share of its keys has changed. Only that removes deleted keys. */
+/** A filter is shared by publishers until this share of its keys has changed. */
 const staleShare = 1 / 8
 
 /** The hashes of the keys that a node wants of one contract. */
@@ -73,6 +73,11 @@ export class WantedKeys {
       if (added === undefined || added.serial <= serial || added.sinceMs <= arrivalMs) return true
     }
     return false
+  }
+
+  /** Makes the next filter exact. Deleted keys leave it in no other way. */
+  discardFilter(): void {
+    if (this.#changes > 0) this.#filter = null
   }
 
   /** Returns null if there are too many keys. */
