@@ -188,6 +188,18 @@ function restCases(prefix: string, entry?: string): Case[] {
   ]
 }
 
+/** `release` is the directory of another version. */
+function idleStoreCase(prefix: string, release?: string): Case {
+  return {
+    name: `${prefix}idle-statements`,
+    subject: 'postgres-idle',
+    group: 'idle-statements',
+    isPeer: false,
+    unit: 'statements/s',
+    work: { kind: 'idle-store', ms: 20_000, release },
+  }
+}
+
 const jobs = (isBulk: boolean): Measure => ({
   unit: 'jobs/s',
   work: { kind: 'jobs', ms: 2 * roundMs, bytes: 128, inFlight: 64, isBulk },
@@ -305,6 +317,7 @@ export const cases: readonly Case[] = [
   ...casesOf('rtt50', { latency: steadyLatency }, { group: 'rtt50-latency' }),
   ...linkCases,
   ...restCases(''),
+  idleStoreCase(''),
   ...clusterCases,
   lanesCase,
   ...casesOf('streams-quic', messages),
@@ -368,6 +381,7 @@ export function casesWithBaseline(release: string): Case[] {
         subject: `${one.subject}?release=${release}`,
       })),
     ...restCases('baseline-', pathToFileURL(join(facade, 'dist/index.js')).href),
+    idleStoreCase('baseline-', release),
   ]
   return cases.flatMap((one) => [
     one,
@@ -411,7 +425,8 @@ const comparisons: Readonly<Record<string, readonly string[]>> = {
 
 /** The names of the cases to compare a case with. Some may not exist. */
 export function comparedWith(name: string): string[] {
-  if (restCases('').some((one) => one.name === name)) return [`baseline-${name}`]
+  if ([...restCases(''), idleStoreCase('')].some((one) => one.name === name))
+    return [`baseline-${name}`]
   const subject = Object.keys(comparisons).find((one) => worksOf(one).includes(name)) ?? ''
   const same = (comparisons[subject] ?? []).map((other) => name.replace(subject, other))
   return name.includes('contract') ? [...same, name.replace('contract', 'object')] : same

@@ -131,6 +131,21 @@ export const goals: readonly Goal[] = [
     aim: 0.4,
   },
   {
+    title: 'statements of four idle nodes on PostgreSQL ÷ baseline',
+    of: 'idle-statements',
+    to: 'baseline-idle-statements',
+    atMost: 0.55,
+    aim: 0.3,
+  },
+  {
+    title: 'writes of four idle nodes on PostgreSQL ÷ baseline',
+    of: 'idle-statements',
+    to: 'baseline-idle-statements',
+    metric: 'writesPerS',
+    atMost: 0.45,
+    aim: 0.3,
+  },
+  {
     title: 'memory of a node without peers ÷ Node.js with pg',
     of: 'memory',
     to: 'pg-memory',

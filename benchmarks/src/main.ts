@@ -15,6 +15,7 @@ import { fitEveryday, measureEveryday } from './everyday/command.ts'
 import { goalLines } from './goal-table.ts'
 import { casesOfGoal, checkGoals, goalBaseline, goals, isFailure } from './goals.ts'
 import { measureIdle } from './idle.ts'
+import { measureIdleStore } from './jobs/idle-store.ts'
 import { linkProblem } from './link.ts'
 import { machine } from './machine.ts'
 import { measure } from './measure.ts'
@@ -158,8 +159,9 @@ async function measureAll(chosen: readonly Case[]): Promise<CaseResult[]> {
       progress,
       failed,
     }
-    const isIdle = group.some(({ work }) => work.kind === 'idle')
-    results.push(...(await (isIdle ? measureIdle : measure)(group, options)))
+    const kind = group[0]?.work.kind
+    const run = kind === 'idle' ? measureIdle : kind === 'idle-store' ? measureIdleStore : measure
+    results.push(...(await run(group, options)))
   }
   return results
 }

@@ -43,7 +43,7 @@ const casesByPart: Readonly<Record<Part, readonly string[]>> = {
   ),
   typed: product(['h2', 'quic'], ['object-64', 'contract-64']),
   latency: product(['h2', 'quic', 'nats-tls', 'local', 'rtt50'], ['latency']),
-  idle: ['idle', 'idle-admin', 'idle-50'],
+  idle: ['idle', 'idle-admin', 'idle-50', 'idle-statements'],
   start: ['start', 'memory', 'pg-memory'],
   clusters: product(['cluster'], ['2', '3', '10', '50', '100']),
   lanes: ['lanes-50'],

@@ -23,6 +23,7 @@ export async function runWork(client: Client, work: Work): Promise<Sent> {
   if (
     work.kind === 'cluster' ||
     work.kind === 'idle' ||
+    work.kind === 'idle-store' ||
     work.kind === 'start' ||
     work.kind === 'jobs' ||
     work.kind === 'sparse-jobs' ||

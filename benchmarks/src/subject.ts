@@ -54,6 +54,8 @@ export type Work =
       readonly hasAdmin: boolean
       readonly entry?: string | undefined
     }
+  /** Four idle nodes on PostgreSQL. `release` is the directory of another version. */
+  | { readonly kind: 'idle-store'; readonly ms: number; readonly release?: string | undefined }
   /** `import` and `createNode` in a new process. With `restMs`, the result is its resident memory after that time. */
   | { readonly kind: 'start'; readonly entry?: string | undefined; readonly restMs?: number }
   /** A subject-specific measurement over `count` items. */

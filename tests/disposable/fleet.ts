@@ -131,6 +131,7 @@ export class Fleet {
         ...row,
         ageMs: nowMs() - renewedMs,
         renewal: `${renewedMs}`,
+        clockMs: nowMs(),
       }))
     const renew = (self: NodeRegistration) =>
       query(() => void table.set(id, { ...self, renewedMs: nowMs() }))

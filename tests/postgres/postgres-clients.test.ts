@@ -196,7 +196,13 @@ function itWorks(openEmpty: () => Promise<Library>): void {
       await own?.renew({ ...self, isMember })
       await other?.prune(600_000)
       expect(await other?.list(1)).toEqual([
-        { ...self, isMember, ageMs: expect.any(Number), renewal: expect.any(String) },
+        {
+          ...self,
+          isMember,
+          ageMs: expect.any(Number),
+          renewal: expect.any(String),
+          clockMs: expect.closeTo(Date.now(), -6),
+        },
       ])
     }
     await own?.renewAndList({ ...self, isMember: false }, 1)

@@ -1,7 +1,8 @@
 // @module-tag ci
 
-import { generateSecret } from 'nodosum'
+import { contract, generateSecret, job } from 'nodosum'
 import { expect, it } from 'vitest'
+import { z } from 'zod'
 import { postgresStore } from '../../packages/store/src/index.ts'
 import { patienceMs } from '../../tools/test-support/src/patience.ts'
 import { onePostgres } from '../../tools/test-support/src/postgres-server.ts'
@@ -46,4 +47,37 @@ it('serves all idle schedules with one statement for each kind of poll, and stil
 
   await standby.node.schedules.trigger('report-7')
   await expect.poll(() => ran, eventually).toEqual(['report-7'])
+})
+
+it('wakes the worker of a job that only a node without its application has found', async () => {
+  const { pool } = await server()
+  const mails = contract('mails', { send: job({ payload: z.string() }) })
+  const common = {
+    cluster: 'turns',
+    secret: generateSecret(),
+    listen: { host: '127.0.0.1', port: 0 },
+  }
+  const [sent, turn] = [[] as string[], Promise.withResolvers<void>()]
+  const polls = { areHeld: false, held: 0 }
+  const query = async (text: string, values: unknown[]) => {
+    if (polls.areHeld && text.includes('AS pauses')) {
+      polls.held += 1
+      await turn.promise
+    }
+    return await pool.query(text, values)
+  }
+  const applications = [mails.implement({ send: async (to) => void sent.push(to) })]
+  const store = postgresStore({ query }, { queryTimeoutMs: 2 * patienceMs })
+  await startNode({ ...common, applications, store })
+  const web = await startNode({ ...common, store: postgresStore(pool) })
+  await expect.poll(() => web.members(), eventually).toHaveLength(2)
+  const outsider = await startNode({ ...common, join: { alone: true }, store: postgresStore(pool) })
+  polls.areHeld = true
+  try {
+    await expect.poll(() => polls.held, eventually).toBe(1)
+    await outsider.enqueue(mails.send, 'ada')
+    await expect.poll(() => sent, eventually).toEqual(['ada'])
+  } finally {
+    turn.resolve()
+  }
 })

@@ -5,7 +5,7 @@ import {
   type Scheduler,
   type TimerHandle,
 } from '@nodosum/kernel'
-import type { NodeRegistry, RegisteredNode } from '@nodosum/kernel/internal'
+import { type NodeRegistry, type RegisteredNode, untilTurnMs } from '@nodosum/kernel/internal'
 import { abortable } from './adapters/abortable.ts'
 import { errorText } from './adapters/error-text.ts'
 import { ownHosts } from './adapters/own-hosts.ts'
@@ -32,6 +32,17 @@ const stallMs = 3_000
 const allRecords = 65_536
 const memberIntervalMs = 1_000
 const memberIntervalMsMax = 10_000
+/**
+ * Members that take turns renew at least this often, unless their number alone makes them slower. A longer period would
+ * shorten the pause after which a member counts as gone, which is measured from its last renewal.
+ */
+const turnPeriodMs = 4_000
+/** Members take turns after this many calm rounds in a row. */
+const calmRoundsMin = 5
+/** A renewal this shortly before a turn serves as that turn. */
+const servedMs = 250
+/** If no other member has renewed for this long, more than one has missed its turn. */
+const uncoveredMs = 2.5 * memberIntervalMs
 const pruneIntervalMs = 10_000
 /** Failed prunes in a row that do not yet count as lasting. */
 const pruneFailuresTolerated = 1
@@ -57,7 +68,7 @@ export interface Registrant {
   keyIds(): readonly string[]
   hasJoined(): boolean
   /** Returns the nodes that it is in contact with. */
-  members(): readonly { readonly bootId: string }[]
+  members(): readonly { readonly bootId: string; readonly state?: string }[]
   /** Whether it needs all records, every second, to learn the fate of a process. */
   isInDoubt?(): boolean
   /** Receives the other nodes' records after each renewal of its own, and null after each failure. */
@@ -93,6 +104,9 @@ export class RegistryDiscovery implements Discovery {
   #firstRound: Promise<void> | null = null
   #timer: TimerHandle | null = null
   #prunedMs = Number.NEGATIVE_INFINITY
+  #calmRounds = 0
+  /** The registry's clock minus the monotonic one. */
+  #clockOffsetMs = 0
   #pruneFailures = 0
   #pruneProblem: string | undefined
   readonly #closing = new AbortController()
@@ -184,20 +198,22 @@ export class RegistryDiscovery implements Discovery {
     this.#nextRound.resolve()
     if (this.#closing.signal.aborted) return
     this.#nextRound = Promise.withResolvers()
+    this.#calmRounds = this.#isCalm() ? this.#calmRounds + 1 : 0
     const delayMs = this.#nextDelayMs()
     this.#waitedMs = this.#problem === null ? this.#waitedMs + delayMs : 0
-    this.#schedule(delayMs)
+    this.#schedule(delayMs, this.#turnTakers().length)
   }
 
-  /** A long pause is taken in steps, so that a doubt ends it. */
-  #schedule(leftMs: number): void {
+  /** A long pause is taken in steps, so that a doubt ends it, or the loss of half of the members. */
+  #schedule(leftMs: number, members: number): void {
     const { scheduler, isInDoubt } = this.#self
     const stepMs = leftMs < 1.5 * memberIntervalMs ? leftMs : memberIntervalMs
     const dueMs = scheduler.nowMs() + stepMs
     this.#timer = scheduler.after(stepMs, () => {
       const isDue = stepMs === leftMs || scheduler.nowMs() - dueMs > stallMs
-      if (isDue || isInDoubt?.() === true) void this.#runRound(dueMs)
-      else this.#schedule(leftMs - stepMs)
+      if (isDue || isInDoubt?.() === true || this.#turnTakers().length <= members / 2)
+        void this.#runRound(dueMs)
+      else this.#schedule(leftMs - stepMs, members)
     })
   }
 
@@ -224,6 +240,7 @@ export class RegistryDiscovery implements Discovery {
       readMs = scheduler.nowMs()
       records = await this.#registry.list(limit)
     }
+    if (records[0] !== undefined) this.#clockOffsetMs = records[0].clockMs - scheduler.nowMs()
     this.#others = this.#renewals.observe(records, readMs).filter((one) => one.bootId !== bootId)
     return records
   }
@@ -248,7 +265,12 @@ export class RegistryDiscovery implements Discovery {
   /** Only members prune: a starting node would delete the evidence that a cluster may be running. */
   async #pruneIfDue(): Promise<void> {
     const nowMs = this.#self.scheduler.nowMs()
-    if (nowMs - this.#prunedMs < pruneIntervalMs) return
+    const isShared =
+      this.#calmRounds >= calmRoundsMin &&
+      this.#pruneFailures === 0 &&
+      !this.#others.some(({ port, ageMs }) => port !== 0 && ageMs >= expiryMs)
+    const sharers = isShared ? Math.max(1, this.#turnTakers().length) : 1
+    if (nowMs - this.#prunedMs < sharers * pruneIntervalMs) return
     this.#prunedMs = nowMs
     try {
       await this.#registry.prune(expiryMs)
@@ -263,14 +285,34 @@ export class RegistryDiscovery implements Discovery {
     }
   }
 
-  /** Members of a large cluster renew less often, because a starting node needs only one fresh record. */
+  #turnTakers(): string[] {
+    return this.#self.members().flatMap(({ bootId, state }) => (state === 'left' ? [] : bootId))
+  }
+
+  /** Whether other members keep some record fresh, and no process waits for this one to read the registry. */
+  #isCalm(): boolean {
+    if (this.#problem !== null || !this.#self.hasJoined() || this.#self.isInDoubt?.()) return false
+    const known = new Set(this.#self.members().map(({ bootId }) => bootId))
+    const fresh = this.#others.filter(isFresh)
+    return (
+      fresh.every(({ bootId, isMember }) => isMember && known.has(bootId)) &&
+      fresh.some(({ ageMs }) => ageMs < uncoveredMs)
+    )
+  }
+
+  /** Members take turns, or else renew less often in a large cluster, because a starting node needs only one fresh record. */
   #nextDelayMs(): number {
     if (!this.#self.hasJoined())
       return this.#isConfirming() ? confirmIntervalMs : startingIntervalMs
-    const spreadMs = Math.min(
-      this.#self.members().length * 100,
-      memberIntervalMsMax - memberIntervalMs,
-    )
-    return memberIntervalMs + this.#self.random.float() * spreadMs
+    const { bootId: self, scheduler, random } = this.#self
+    const nodes = this.#turnTakers()
+    const spreadMs = Math.min(nodes.length * 100, memberIntervalMsMax - memberIntervalMs)
+    const turns = { self, nodes, clockMs: scheduler.nowMs() + this.#clockOffsetMs }
+    const periodMsMax = Math.max(turnPeriodMs, memberIntervalMs + spreadMs)
+    const turnMs =
+      this.#calmRounds < calmRoundsMin
+        ? null
+        : untilTurnMs(turns, { stepMs: memberIntervalMs, periodMsMax }, servedMs)
+    return turnMs ?? memberIntervalMs + random.float() * spreadMs
   }
 }

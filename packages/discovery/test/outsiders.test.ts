@@ -5,7 +5,7 @@ import { expect, it } from 'vitest'
 import { simulatedScheduler } from '../../testkit/src/simulated-scheduler.ts'
 import { Outsiders } from '../src/internal.ts'
 
-type Row = Omit<RegisteredNode, 'ageMs' | 'renewal'> & { readonly renewedMs: number }
+type Row = Omit<RegisteredNode, 'ageMs' | 'renewal' | 'clockMs'> & { readonly renewedMs: number }
 
 /** Nodes with `join.alone` on virtual time, which share one table. */
 function setUp() {
@@ -37,6 +37,7 @@ function setUp() {
             ...row,
             ageMs: scheduler.nowMs() - row.renewedMs,
             renewal: String(row.renewedMs),
+            clockMs: scheduler.nowMs(),
           }))
         },
         renewAlone: write,

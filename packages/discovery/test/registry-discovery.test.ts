@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { seededRandom, silentLogger } from '@nodosum/kernel'
 import type { NodeRegistration, NodeRegistry } from '@nodosum/kernel/internal'
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { simulatedScheduler } from '../../testkit/src/simulated-scheduler.ts'
 import { openDiscovery } from '../src/open-discovery.ts'
 
@@ -15,15 +15,26 @@ function setUp(seed = 1, latencyMs = 5) {
   const openPorts = new Set<string>()
   const mayNotDelete = new Set<string>()
   const warnings: string[] = []
+  /** The nodes that have joined each other, in spite of the above. */
+  const members = new Set<string>()
+  const doubting = new Set<string>()
+  const renewals: { id: string; atMs: number }[] = []
   const sleep = (ms: number) => new Promise<void>((resolve) => scheduler.after(ms, resolve))
   const records = () =>
     [...rows.values()].map((row) => ({
       ...row,
       ageMs: scheduler.nowMs() - row.renewedMs,
       renewal: `${row.renewedMs}`,
+      clockMs: scheduler.nowMs(),
     }))
 
-  function start(id: string, { host = id, keyIds = ['key'] } = {}) {
+  function start(id: string, { host = id, keyIds = ['key'], skewMs = 0 } = {}) {
+    const ownClock = {
+      after: scheduler.after.bind(scheduler),
+      immediate: scheduler.immediate.bind(scheduler),
+      nowMs: () => scheduler.nowMs() + skewMs,
+      wallMs: () => scheduler.wallMs() + skewMs,
+    }
     const registeredMs = scheduler.nowMs() + random.float()
     const travel = async () => {
       await sleep(random.float() * latencyMs)
@@ -35,6 +46,7 @@ function setUp(seed = 1, latencyMs = 5) {
       renew: async (self) => {
         await travel()
         rows.set(id, { ...self, registeredMs, renewedMs: scheduler.nowMs() })
+        renewals.push({ id, atMs: scheduler.nowMs() })
       },
       list: () => travel().then(() => records().sort((a, b) => a.registeredMs - b.registeredMs)),
       renewAndList: (self, limit) => registry.renew(self).then(() => registry.list(limit)),
@@ -51,10 +63,11 @@ function setUp(seed = 1, latencyMs = 5) {
       registry,
       logger: { ...silentLogger, warn: (_, message) => void warnings.push(String(message)) },
       self: {
-        ...{ nodeId: id, bootId: id, address: { host, port: 1 }, scheduler, random },
+        ...{ nodeId: id, bootId: id, address: { host, port: 1 }, scheduler: ownClock, random },
         keyIds: () => keyIds,
-        hasJoined: () => founders.includes(id),
-        members: () => [{ bootId: id }],
+        hasJoined: () => founders.includes(id) || members.has(id),
+        members: () => [...(members.has(id) ? members : [id])].map((bootId) => ({ bootId })),
+        isInDoubt: () => doubting.has(id),
         checkPort: async (to) =>
           openPorts.has(to.host) ? 'open' : sleep(1_000).then(() => 'silent'),
         formCluster: () => void founders.push(id),
@@ -70,7 +83,20 @@ function setUp(seed = 1, latencyMs = 5) {
     while (scheduler.runNext(endMs - scheduler.nowMs())) await nextTurn()
     scheduler.runFor(endMs - scheduler.nowMs())
   }
-  return { scheduler, rows, founders, offline, openPorts, mayNotDelete, warnings, start, run }
+  return {
+    scheduler,
+    rows,
+    founders,
+    offline,
+    openPorts,
+    mayNotDelete,
+    warnings,
+    members,
+    doubting,
+    renewals,
+    start,
+    run,
+  }
 }
 
 async function withFounder() {
@@ -207,4 +233,70 @@ it('lets a member dial a starting node only if it has waited, still runs and sha
   offline.add('killed')
   await run(5_000)
   expect(await dialed()).toEqual(['stuck'])
+})
+
+describe('four members at rest, whose clocks differ', () => {
+  const ids = ['a', 'b', 'c', 'd']
+
+  async function resting() {
+    const world = setUp()
+    for (const id of ids) world.members.add(id)
+    const nodes = ids.map((id, at) => world.start(id, { skewMs: at * 1_000 }))
+    await world.run(20_000)
+    /** Runs, and returns the renewals of these nodes with the longest time without one. */
+    const watch = async (durationMs: number, watched = ids) => {
+      const { renewals, scheduler } = world
+      const from = renewals.length - 1
+      await world.run(durationMs)
+      const times = renewals
+        .slice(from)
+        .flatMap(({ id, atMs }) => (watched.includes(id) ? atMs : []))
+      const gaps = times.map((atMs, at) => (times[at + 1] ?? scheduler.nowMs()) - atMs)
+      return { count: times.length - 1, gapMs: Math.max(...gaps) }
+    }
+    return { ...world, nodes, watch }
+  }
+
+  it('renew one record a second, and each record every four', async () => {
+    const { watch } = await resting()
+    const all = await watch(60_000)
+    expect(all.count).toBeLessThanOrEqual(61)
+    expect(all.gapMs).toBeLessThan(1_100)
+    for (const id of ids) expect((await watch(20_000, [id])).gapMs).toBeLessThan(4_100)
+  })
+
+  it.each(ids)('keep a record fresh after %s has died unnoticed', async (id) => {
+    const { watch, offline } = await resting()
+    offline.add(id)
+    expect((await watch(30_000)).gapMs).toBeLessThan(2_100)
+  })
+
+  it('leave the turns if the others have lost the database', async () => {
+    const { watch, offline, run } = await resting()
+    for (const id of ids.slice(1)) offline.add(id)
+    await run(8_000)
+    expect((await watch(20_000)).gapMs).toBeLessThan(1_500)
+  })
+
+  it.each([0, 1_000, 2_000, 3_000])(
+    'keep a record fresh if three leave after %i ms',
+    async (ms) => {
+      const { watch, members, nodes, run } = await resting()
+      await run(ms)
+      for (const id of ids.slice(1)) members.delete(id)
+      for (const { discovery } of nodes.slice(1)) await discovery.withdraw?.()
+      expect((await watch(10_000)).gapMs).toBeLessThan(3_000)
+    },
+  )
+
+  it.each(['a member is in doubt', 'a node is starting'])(
+    'read every second while %s',
+    async (why) => {
+      const { watch, doubting, start, run } = await resting()
+      if (why === 'a member is in doubt') doubting.add('a')
+      else start('starting')
+      await run(why === 'a member is in doubt' ? 1_500 : 4_500)
+      expect((await watch(10_000, ['a'])).gapMs).toBeLessThan(1_500)
+    },
+  )
 })

@@ -108,6 +108,8 @@ export interface OutboxDependencies<
   readonly workerStatus?: WorkerStatus | undefined
   /** @internal */
   readonly countingNode?: CountingNode | undefined
+  /** The members that take turns at the store while they rest. @internal */
+  readonly turnTakers?: (() => readonly string[]) | undefined
   readonly onJobEvent?: ((event: JobEvent) => void) | undefined
   /** Makes one delivery attempt. The message is acked when the promise resolves. */
   deliver(message: StoredMessage, call: Call, slot?: Slot): Promise<unknown>

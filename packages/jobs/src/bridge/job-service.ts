@@ -7,7 +7,7 @@ import type { Jobs } from '../queries/job-api.ts'
 import type { JobInspector } from '../queries/job-inspector.ts'
 import type { StoredSnapshot } from '../stats/snapshot.ts'
 import { SubscriberLists } from '../stats/subscriber-lists.ts'
-import { sharedStoreApplication } from '../workers/job-channel.ts'
+import { sharedStoreApplication, turnsApplication } from '../workers/job-channel.ts'
 import type { DeadLetter, DeadLetters } from './dead-letters.ts'
 import { enqueuerOf } from './job-envelope.ts'
 import { JobIntake } from './job-intake.ts'
@@ -182,7 +182,8 @@ function portOf(jobs: NodeJobs, { environment }: JobsHost, digest: string | null
     receiver: (runner, outcomes) => new JobIntake(runner, outcomes, environment, jobs),
     hasDueJobs: () => jobs.hasDueJobs,
     pending: () => stored.outbox?.snapshot().pending ?? 0,
-    announced: () => (stored.sharedId === null ? [] : [sharedStoreApplication(stored.sharedId)]),
+    announced: () =>
+      stored.sharedId === null ? [] : [sharedStoreApplication(stored.sharedId), turnsApplication],
     limit: (application, limits) => jobs.workers.limit(application, limits),
     wake: () => stored.outbox?.wake(),
     workersChanged: () => stored.outbox?.workersChanged(),

@@ -1,4 +1,5 @@
 import type { HealthProblem, TimerHandle } from '@nodosum/kernel'
+import { type TurnPace, type Turns, untilTurnMs } from '@nodosum/kernel/internal'
 import type { OutboxDependencies } from '../ports.ts'
 import { deleteExpiredLetters } from '../records/dead-letter-expiry.ts'
 import { enlistOutcomes } from '../records/kept-job.ts'
@@ -8,13 +9,16 @@ const intervalMs = 60_000
 /** The interval while something is wrong, so that health follows it closely. */
 const retryMs = 5_000
 const batchSize = 1_000
+const deletionPace: TurnPace = { stepMs: intervalMs, periodMsMax: 10 * intervalMs }
 
 interface CleanerDependencies
   extends Pick<OutboxDependencies, 'store' | 'options' | 'scheduler' | 'logger' | 'onlyEnqueues'> {
   readonly failures: TaskFailures
+  /** Returns null unless the node rests. */
+  turns(): Turns | null
 }
 
-/** The periodic tasks of a store. Every node that shares it runs them, so each must be idempotent. */
+/** The periodic tasks of a store. Several nodes that share it may run one at once, so each must be idempotent. */
 export class Cleaner {
   /** Jobs that other clusters have left in a shared store. */
   abandoned: readonly HealthProblem[] = []
@@ -24,11 +28,11 @@ export class Cleaner {
       const { store, scheduler } = this.#dependencies
       await store.queues.recoverKeys(Math.floor(scheduler.wallMs()))
     },
-    'delete old idempotency records': () => this.#pruneRecords(),
+    'delete old idempotency records': async () => this.#mayDelete && (await this.#pruneRecords()),
     'delete old dead letters': () => this.#pruneDeadLetters(),
     'delete old results': async () => {
       const { store, scheduler } = this.#dependencies
-      await store.records.prune(Math.floor(scheduler.wallMs()))
+      if (this.#mayDelete) await store.records.prune(Math.floor(scheduler.wallMs()))
     },
     'look for the jobs of other clusters': () => this.#findAbandoned(),
     // Once is enough, because each list adds the jobs that have finished since.
@@ -38,6 +42,9 @@ export class Cleaner {
     },
   }
   #hasEnlisted = false
+  #wasWell = true
+  /** Resting nodes take turns at the deletions that only free space. No job and no health check waits for those. */
+  #mayDelete = true
   #timer: TimerHandle | null = null
   #running: Promise<void>
   #isClosed = false
@@ -56,6 +63,8 @@ export class Cleaner {
 
   async #run(): Promise<void> {
     const { options, scheduler, failures } = this.#dependencies
+    const turns = this.#wasWell ? this.#dependencies.turns() : null
+    this.#mayDelete = ((turns && untilTurnMs(turns, deletionPace)) ?? 0) <= intervalMs
     let isWell = true
     for (const [name, task] of this.#dependencies.onlyEnqueues?.()
       ? []
@@ -69,6 +78,7 @@ export class Cleaner {
       }
       if (this.#isClosed) return
     }
+    this.#wasWell = isWell
     const delayMs = Math.min(isWell ? intervalMs : retryMs, options.idempotencyWindowMs)
     this.#timer = scheduler.after(delayMs, () => {
       this.#running = this.#run()

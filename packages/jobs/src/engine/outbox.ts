@@ -185,7 +185,11 @@ export class Outbox<
     this.#poller = poller
     this.#pinnedPrefix = pinnedPrefix
     void poller.poll()
-    this.#cleaner = new Cleaner({ ...dependencies, failures: state.taskFailures })
+    this.#cleaner = new Cleaner({
+      ...dependencies,
+      failures: state.taskFailures,
+      turns: () => poller.turns,
+    })
   }
 
   /**
@@ -449,8 +453,7 @@ export class Outbox<
 
   /** Schedules a poll, or a claim from one queue. Call it after making messages due directly in the store. */
   wake(queue?: QueueName & NewJobs): void {
-    if (queue !== undefined)
-      return this.#poller.claimer(queue.application).added(queue.route, queue)
+    if (queue !== undefined) return this.#poller.woken(queue)
     this.#state.jobs.changed()
     this.#poller.pollWithin(0)
   }

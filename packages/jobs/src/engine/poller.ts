@@ -1,23 +1,47 @@
 import type { QueueName, TimerHandle } from '@nodosum/kernel'
+import { type TurnPace, type Turns, untilTurnMs } from '@nodosum/kernel/internal'
+import type { OutboxDependencies } from '../ports.ts'
 import { Claimer, type ClaimerDependencies } from './claimer.ts'
+import type { NewJobs } from './workers.ts'
 
 /** The shortest delay for a due time, so that jobs that are due close together share a poll. */
 const dueDelayMinMs = 10
 
-/** Polls the store for queues with ready jobs, and keeps a claimer for each of their applications. */
+/** A job that no member has announced is found within a second, even if one node misses its turn. */
+const restingPace: TurnPace = { stepMs: 400, periodMsMax: 2_000 }
+/** A poll this shortly before a turn serves as that turn. */
+const servedMs = 50
+/** A node rests after this many polls in a row without a ready job or a wake-up. */
+const quietPollsMin = 20
+/** A poll does not count the jobs. Each woken worker that was resting polls, and wakes as many if jobs are left. */
+const wokenFromRest = 4
+
+type PollerDependencies = ClaimerDependencies & Pick<OutboxDependencies, 'turnTakers'>
+
+/**
+ * Polls the store for queues with ready jobs, and keeps a claimer for each of their applications. The resting nodes of
+ * a shared store take turns, so each node wakes the workers of what it finds.
+ */
 export class Poller {
   /** False until the backlog of an earlier process is known, if a poll can show it. */
   hasPolled: boolean
   /** Gets the time of the next stored schedule after each poll. */
   onPolled: ((nextTickMs?: number) => void) | null = null
-  readonly #dependencies: ClaimerDependencies
+  readonly #dependencies: PollerDependencies
   readonly #claimers = new Map<string, Claimer>()
   #timer: TimerHandle | null = null
   /** On the monotonic clock. */
   #nextPollMs = Number.POSITIVE_INFINITY
   #isPolling = false
+  #quietPolls = 0
+  /** Whether the node was resting after its last poll. */
+  #hasRested = false
+  /** The queues that the last poll has found ready. */
+  #ready: ReadonlySet<string> = new Set()
+  /** The store's clock minus the monotonic one. Null if the store has no clock. */
+  #clockOffsetMs: number | null = null
 
-  constructor(dependencies: ClaimerDependencies) {
+  constructor(dependencies: PollerDependencies) {
     this.#dependencies = dependencies
     this.hasPolled = dependencies.queues.only !== null
     dependencies.store.queues.watchKeys((job) => {
@@ -29,6 +53,14 @@ export class Poller {
     return (
       !this.#dependencies.state.isPaused && [...this.#claimers.values()].some((one) => one.hasWork)
     )
+  }
+
+  /** Null unless this node rests. */
+  get turns(): Turns | null {
+    const { self, state, scheduler, turnTakers } = this.#dependencies
+    if (this.#quietPolls < quietPollsMin || state.problem !== null || state.isPaused) return null
+    if (this.#clockOffsetMs === null || turnTakers === undefined) return null
+    return { self, nodes: turnTakers(), clockMs: scheduler.nowMs() + this.#clockOffsetMs }
   }
 
   claimer(application: string): Claimer {
@@ -53,6 +85,14 @@ export class Poller {
     this.pollWithin()
   }
 
+  /** Call when another node has announced jobs. */
+  woken(queue: QueueName & NewJobs): void {
+    const wasResting = this.turns !== null
+    this.#quietPolls = 0
+    this.claimer(queue.application).added(queue.route, queue)
+    if (wasResting) this.pollWithin(dueDelayMinMs)
+  }
+
   async dispatchClaimed(application: string): Promise<void> {
     await this.#claimers.get(application)?.dispatchClaimed()
   }
@@ -60,12 +100,15 @@ export class Poller {
   /** Checks every queue's workers again. */
   reconsider(): void {
     for (const claimer of this.#claimers.values()) claimer.schedule()
+    // The turns change with the members.
+    if (this.#hasRested && !this.#isPolling) this.pollWithin(Number.POSITIVE_INFINITY)
   }
 
   pollWithin(delayMs?: number): void {
     if (delayMs === undefined && this.#timer !== null) return
     const { queues, scheduler, state } = this.#dependencies
-    const intervalMs = queues.pollIntervalMs
+    const { turns } = this
+    const intervalMs = (turns && untilTurnMs(turns, restingPace, servedMs)) ?? queues.pollIntervalMs
     const afterMs = Math.min(delayMs ?? intervalMs, intervalMs)
     const atMs = scheduler.nowMs() + afterMs
     if (atMs >= this.#nextPollMs || state.isClosed) return
@@ -105,10 +148,12 @@ export class Poller {
   }
 
   async #findReady(): Promise<void> {
-    const { queues, state, nowMs } = this.#dependencies
+    const { queues, state, scheduler, nowMs } = this.#dependencies
     const endings = [...this.#claimers.values()].map((claimer) => claimer.beginPoll())
     const setPauses = this.#dependencies.pauses?.beginRead()
-    const { ready, nextDueMs, nextTickMs, pauses } = await queues.poll(nowMs())
+    const { ready, nextDueMs, nextTickMs, pauses, clockMs } = await queues.poll(nowMs())
+    this.#clockOffsetMs = clockMs === undefined ? null : clockMs - scheduler.nowMs()
+    this.#quietPolls = ready.length === 0 ? this.#quietPolls + 1 : 0
     setPauses?.(pauses)
     this.onPolled?.(nextTickMs)
     this.hasPolled = true
@@ -116,10 +161,24 @@ export class Poller {
     state.jobs.polled()
     for (const end of endings) end()
     for (const head of ready) this.claimer(head.application).wake(head.route, undefined, head)
+    if (clockMs !== undefined) this.#wakeWorkers(ready)
+    this.#hasRested = this.turns !== null
     for (const [application, claimer] of this.#claimers) {
       if (claimer.prune()) this.#claimers.delete(application)
       else claimer.schedule()
     }
     if (nextDueMs !== null) this.pollWithin(Math.max(dueDelayMinMs, nextDueMs - nowMs()))
+  }
+
+  /** Only new queues need this: one that stays ready soon ends the rest of every node. */
+  #wakeWorkers(ready: readonly (QueueName & { readonly priority: number })[]): void {
+    const nameOf = ({ application, route }: QueueName): string => `${application} ${route}`
+    const count = this.#hasRested ? wokenFromRest : 1
+    for (const head of ready) {
+      if (this.#ready.has(nameOf(head))) continue
+      const jobs = { count, priority: head.priority, isUncommitted: false }
+      this.claimer(head.application).notify(head.route, jobs)
+    }
+    this.#ready = new Set(ready.map(nameOf))
   }
 }

@@ -21,6 +21,7 @@ import { orderingKeyOf } from '../records/job-ids.ts'
 import { completeStore } from '../store/complete-store.ts'
 import { noQueuesError, requireRecords, requireShared } from '../store/features.ts'
 import type { JobStore } from '../store/job-store.ts'
+import { turnTakers } from '../workers/job-channel.ts'
 import { type RateRegisters, recordRegisters } from '../workers/stored-rate.ts'
 import { JobSender, type JobSenderDependencies } from './job-sender.ts'
 import type { JobCall, NewJob } from './ports.ts'
@@ -324,6 +325,7 @@ export class NodeStore<Call extends JobCall, Letter extends DeadLetterSummary> {
       ...{ self, options, scheduler, logger, audit, store, pauses, workers: sender },
       ...{ lastResort, workerStatus, countingNode, onlyEnqueues, onJobEvent },
       random: random.stream('outbox'),
+      turnTakers: () => turnTakers(this.#dependencies.directory, store.queues.sharedId),
       format: calls.deadLetters,
       parseEnvelope: calls.parse,
       formatEnvelope: calls.format,

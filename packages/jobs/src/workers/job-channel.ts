@@ -142,3 +142,12 @@ export function sharedStoreApplication(storeId: string): ApplicationId {
 export function storeMembers(directory: Directory, storeId: string | null): readonly NodeId[] {
   return storeId === null ? [] : membersOf(directory, sharedStoreApplication(storeId))
 }
+
+/** Announced by the nodes whose polls wake the workers of other nodes. Those of an earlier release do not. */
+export const turnsApplication = 'nodosum.store.turns' as ApplicationId
+
+/** The members that poll a shared store for each other. A draining one may have stopped polling. */
+export function turnTakers(directory: Directory, storeId: string | null): readonly NodeId[] {
+  const willing = new Set(directory.candidates(turnsApplication))
+  return storeMembers(directory, storeId).filter((node) => willing.has(node))
+}

@@ -1,7 +1,7 @@
 import type { ApplicationId, NodeId, QueueName, TimerHandle } from '@nodosum/kernel'
 import type { Pauses } from '../engine/pauses.ts'
-import type { Route, Slot } from '../engine/workers.ts'
-import { type JobChannel, sendWake, type Wake } from './job-channel.ts'
+import type { NewJobs, Route, Slot } from '../engine/workers.ts'
+import { type JobChannel, sendWake } from './job-channel.ts'
 import type { LeavingWorkers } from './leaving-workers.ts'
 import type { MissingMethods } from './missing-methods.ts'
 import type { Host } from './ports.ts'
@@ -150,13 +150,13 @@ export class QueueWorkers implements Route, CreditUser {
     else this.#widen()
   }
 
-  notify({ priority, isUncommitted }: Pick<Wake, 'priority' | 'isUncommitted'>): void {
+  notify({ count, priority, isUncommitted }: NewJobs): void {
     const { scheduler } = this.#dependencies
     const news = this.#news
     const isFirstOfRank = news.count === 0 || priority > news.priority
     if (isFirstOfRank) news.priority = priority
     news.isUncommitted = isUncommitted || (news.count > 0 && news.isUncommitted)
-    news.count += 1
+    news.count += count
     if (!isFirstOfRank) return
     const waitMs = priority > this.#pause.priority ? 0 : this.#pause.untilMs - scheduler.nowMs()
     const wake = (): void => this.#wakePeers(true)

@@ -36,6 +36,7 @@ function cleaning(
     logger,
     failures,
     onlyEnqueues,
+    turns: () => null,
     options: { ...defaults, ...options },
   })
   const keptAfter = async (ms: number) => {

@@ -16,7 +16,8 @@ it('delays a wake-up only after a burst, and never for a higher priority', async
     channel: () => ({ trySend }),
   } as unknown as QueueWorkersDependencies)
   const enqueue = async (jobs: number, priority = 0) => {
-    for (let job = 0; job < jobs; job++) workers.notify({ priority, isUncommitted: false })
+    for (let job = 0; job < jobs; job++)
+      workers.notify({ count: 1, priority, isUncommitted: false })
     await advance(1)
   }
   for (const jobs of [1, 2, 50, 30, 30]) await enqueue(jobs)

@@ -65,6 +65,8 @@ export interface JobQueues {
     /** In a store with `shared`: the paused queues and the time of the next stored schedule, if there are any. */
     readonly pauses?: readonly string[] | undefined
     readonly nextTickMs?: number | undefined
+    /** The time by the store's own clock, if it has one. Idle nodes take turns to poll by it. */
+    readonly clockMs?: number | undefined
   }>
   /** Extends the claims of running jobs in a shared store. Resolves with the ids that others have taken or stopped. */
   renew?(

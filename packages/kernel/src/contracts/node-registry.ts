@@ -17,6 +17,8 @@ export interface RegisteredNode extends NodeRegistration {
   readonly ageMs: number
   /** A value that changes with each renewal, so that a copy of the registry cannot pass for the original. */
   readonly renewal: string
+  /** When it was read, by the registry's clock. */
+  readonly clockMs: number
 }
 
 /** The record of a process that joins no cluster through the registry. */

@@ -40,6 +40,7 @@ export function pollSql(schema: string, features: SchemaFeatures): PollSql {
       least((SELECT min(due_ms) FROM soon), ${first('due_ms', "cluster = '' AND due_ms > 0")}, ${alsoDue},
         ${first('expires_ms', `${expiring} AND expires_ms ${inWindow}`)}) AS due,
       (SELECT string_agg(position::text, ',') FROM soon) AS soon,
+      date_part('epoch', clock_timestamp())::text AS clock,
       ${planGenerationSql(messages)} AS plans ${hasRecords ? pausesAndTick : ''} ${hasGroupIndex ? blocked : ''})`
   const head = (after: string, rank = '1'): string => `(
     SELECT application, route, priority, ${place} AS position, id, ${rank} AS rank FROM ${messages}, ${inIndexOrder}

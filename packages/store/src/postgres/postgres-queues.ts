@@ -216,10 +216,11 @@ export class PostgresQueues implements JobQueues {
     }
     if (this.#store.features.hasRecords) this.#skipped.polled(polled)
     const { heads: ready, nextMs, rows } = polled
-    const { pauses = null, tick = null, blocked = null } = rows[0] ?? {}
+    const { pauses = null, tick = null, blocked = null, clock } = rows[0] ?? {}
     this.groups.polled(blocked !== null)
     return {
       ready,
+      clockMs: 1_000 * Number(clock),
       nextDueMs: Number.isFinite(nextMs) ? nextMs : null,
       ...(pauses !== null && { pauses: (pauses as string).split(',') }),
       ...(tick !== null && { nextTickMs: Number(tick) }),

@@ -142,7 +142,7 @@ function renewAloneSql(table: string): string {
 
 function listSql(table: string, limit: string): string {
   return `SELECT boot_id, node_id, hosts, port, key_ids, member::text, client_host,
-      extract(epoch FROM renewed)::text AS renewal,
+      extract(epoch FROM renewed)::text AS renewal, extract(epoch FROM clock_timestamp())::text AS clock,
       (extract(epoch FROM clock_timestamp() - renewed) * 1000)::text AS age_ms
     FROM (SELECT *, row_number() OVER (PARTITION BY member ORDER BY renewed DESC) AS rank
       FROM ${table} WHERE cluster = $1::text) ranked
@@ -163,6 +163,7 @@ function parseRow(row: SqlRow): RegisteredNode {
     keyIds: String(row.key_ids).split(' '),
     isMember: String(row.member) === 'true',
     renewal: String(row.renewal),
+    clockMs: 1_000 * Number(row.clock),
     // After the clock is set back, a dead node's row must not count as fresh until the clock catches up.
     ageMs: Math.abs(Number(row.age_ms)),
   }

@@ -1,0 +1,105 @@
+import { silentLogger } from '@nodosum/kernel'
+import { silentAudit } from '@nodosum/kernel/internal'
+import { systemRandom } from '@nodosum/kernel/node'
+import { expect, it, vi } from 'vitest'
+import { sharedMemoryStore } from '../../../store/src/memory/memory-store.ts'
+import { Outbox } from '../../src/engine/outbox.ts'
+import { fixedRoute, localWorkers } from '../../src/engine/workers.ts'
+import { defaults } from '../fixtures.ts'
+import { virtualTime } from '../virtual-time.ts'
+
+const head = { application: 'mail', route: '', priority: 0, position: 1 }
+
+/** Nodes without workers, each with clocks that would put its turn on that of the first. */
+async function resting(ids = ['a', 'b', 'c', 'd']) {
+  const { scheduler, advance } = virtualTime()
+  const world = { takers: ids, ready: [] as (typeof head)[], frozen: '' }
+  const polls: { id: string; atMs: number }[] = []
+  const woken: string[] = []
+  const prune = vi.fn(async () => 0)
+  const outboxes: Outbox[] = []
+  for (const [at, id] of ids.entries()) {
+    const store = await sharedMemoryStore(30_000)(() => false).open()
+    const poll = async () => {
+      if (id === world.frozen) await new Promise(() => undefined)
+      polls.push({ id, atMs: scheduler.nowMs() })
+      return { ready: world.ready, nextDueMs: null, clockMs: scheduler.nowMs() }
+    }
+    Object.assign(store.queues ?? {}, { poll })
+    Object.assign(store, { prune })
+    const nowMs = () => scheduler.nowMs() + 400 * at
+    outboxes.push(
+      new Outbox({
+        ...{ store, self: id, logger: silentLogger, options: defaults, audit: silentAudit },
+        ...{ random: systemRandom(), deliver: vi.fn(), endingOf: vi.fn() },
+        scheduler: {
+          nowMs,
+          wallMs: nowMs,
+          after: (ms, run) => scheduler.after(ms, run),
+          immediate: (run) => scheduler.immediate(run),
+        },
+        format: { describe: (summary) => summary, decode: (payload) => payload },
+        turnTakers: () => world.takers,
+        workers: {
+          ...localWorkers(''),
+          open: () => ({ ...fixedRoute('none'), notify: () => void woken.push(id) }),
+        },
+      }),
+    )
+  }
+  await advance(15_000)
+  /** Runs, and returns the polls of these nodes with the longest time without one. */
+  const watch = async (durationMs: number, watched = ids) => {
+    const [from, startMs] = [polls.length, scheduler.nowMs()]
+    await advance(durationMs)
+    const times = polls.slice(from).flatMap(({ id, atMs }) => (watched.includes(id) ? atMs : []))
+    const gaps = [...times, scheduler.nowMs()].map((atMs, at) => atMs - (times[at - 1] ?? startMs))
+    return { count: times.length, gapMs: Math.max(...gaps) }
+  }
+  return { world, woken, prune, outboxes, advance, watch }
+}
+
+it('polls in turns at rest, by the clock of the store', async () => {
+  expect(await (await resting()).watch(16_000)).toEqual({ count: 40, gapMs: 400 })
+})
+
+it.each(['a', 'b', 'c', 'd'])('polls within a second while %s is frozen', async (id) => {
+  const { world, watch } = await resting()
+  world.frozen = id
+  expect((await watch(10_000)).gapMs).toBe(800)
+})
+
+it('lets each of many nodes poll every two seconds', async () => {
+  const { watch } = await resting([...'abcdefghij'])
+  expect(await watch(10_000, ['c'])).toEqual({ count: 5, gapMs: 2_000 })
+})
+
+it.each([[['a']], [['b', 'c']]])('polls twice a second if only %j take turns', async (takers) => {
+  const { world, outboxes, watch } = await resting()
+  world.takers = takers
+  outboxes[0]?.workersChanged()
+  expect((await watch(5_000, ['a'])).gapMs).toBe(500)
+})
+
+it('wakes the workers once for a queue that it finds, and stops resting', async () => {
+  const { world, woken, advance, watch } = await resting()
+  world.ready = [head]
+  await advance(400)
+  expect(woken).toHaveLength(1)
+  await advance(1_600)
+  expect(await watch(5_000)).toMatchObject({ count: 40 })
+  expect(woken.toSorted()).toEqual(['a', 'b', 'c', 'd'])
+})
+
+it('stops resting when it is woken', async () => {
+  const { outboxes, watch } = await resting()
+  outboxes[0]?.wake({ ...head, count: 1, isUncommitted: false })
+  expect((await watch(5_000, ['a'])).gapMs).toBe(500)
+})
+
+it('deletes old records on one resting node a minute', async () => {
+  const { prune, advance } = await resting()
+  prune.mockClear()
+  for (let minute = 0; minute < 4; minute++) await advance(60_000)
+  expect(prune).toHaveBeenCalledTimes(4)
+})
