@@ -178,6 +178,8 @@ it('a cut between a hub and a member is logged once, and a killed hub is not', a
   const ofMember = detours.filter(({ peer_id }) => peer_id === cutOff)
   expect(ofMember).toMatchObject([{ via: expect.toBeOneOf(hubsOf(spokes[0]).hubs) }])
   expect(detours.filter(({ peer_id }) => peer_id !== cutOff && peer_id !== member)).toEqual([])
+  // Their records count as dropped once that hub's dial has failed.
+  await cluster.advance(20_000)
   const { droppedRecords, droppedByReason } = hubsOf(cluster.node(cutOff))
   expect(droppedRecords).toBeGreaterThan(0)
   expect(droppedByReason).toEqual({ unreachable: droppedRecords, backlog: 0, refused: 0 })
