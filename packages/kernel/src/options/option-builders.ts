@@ -144,16 +144,21 @@ export function choice<const V extends string>(
   })
 }
 
+const anyInteger = z.int()
+
 function wholeNumber(
   option: OptionNotes & { readonly max: number; readonly default?: number },
   min: number,
   unit: string | undefined,
 ): z.ZodNumber | z.ZodDefault<z.ZodNumber> {
   checkBounds(min, option.max)
-  return annotate(z.int().check(z.gte(min), z.lte(option.max)), option, unit)
+  return annotate(anyInteger.check(z.gte(min), z.lte(option.max)), option, unit)
 }
 
-/** Attaches the default and the documentation, which becomes part of the JSON Schema. */
+/**
+ * Attaches the default and the documentation, which becomes part of the JSON Schema. The schema must be a new one:
+ * unlike `meta`, `register` makes no copy, of which every start would build hundreds.
+ */
 function annotate<S extends z.ZodType>(
   schema: S,
   option: OptionNotes & { readonly default?: unknown },
@@ -167,13 +172,18 @@ function annotate<S extends z.ZodType>(
     'x-nodosum-reload': option.reload ?? 'restart',
     ...more,
   }
-  if (option.default === undefined) return schema.meta(notes)
+  if (option.default === undefined) return register(schema, notes)
   invariant(
     schema.safeParse(option.default).success,
     'The default of an option must be within its bounds.',
   )
   const withDefault = schema.default(option.default as never) as unknown as z.ZodDefault<S>
-  return withDefault.meta(notes)
+  return register(withDefault, notes)
+}
+
+function register<S extends z.ZodType>(schema: S, notes: z.GlobalMeta): S {
+  z.globalRegistry.add(schema, notes)
+  return schema
 }
 
 function checkBounds(min: number, max: number): void {
