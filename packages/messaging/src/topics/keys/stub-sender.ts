@@ -1,6 +1,7 @@
 import type { ErrorCode, Scheduler, TimerHandle } from '@nodosum/kernel'
 import type { ByteReader } from '@nodosum/kernel/internal'
 import { fitsFrame } from '../../base/size-limit.ts'
+import { queuedCopyMs } from '../../broadcast/broadcast.ts'
 import type { OutgoingLane } from '../../ports.ts'
 import type { PeerChannel } from '../../session/peer-channel.ts'
 import { envelopeBit } from '../../wire/envelope.ts'
@@ -34,6 +35,8 @@ export class StubSender implements TopicLaneListener {
   #timer: TimerHandle | null = null
   /** The batches that the subscriber has yet to see, oldest first. Bounded by `KeptMessages`. */
   readonly #sent = new Map<number, readonly KeptMessage[]>()
+  /** The responses to fetches that wait behind large replies. */
+  readonly #delayed = new Set<AbortController>()
 
   constructor(kept: KeptMessages, scheduler: Scheduler, feed: StubFeed) {
     this.#kept = kept
@@ -110,7 +113,7 @@ export class StubSender implements TopicLaneListener {
 
   /** Unconfirmed stubs end as a gap, like unconfirmed copies. */
   sessionLost(): void {
-    this.#release(Number.POSITIVE_INFINITY)
+    this.#releaseAll()
     this.laneClosed()
   }
 
@@ -118,7 +121,7 @@ export class StubSender implements TopicLaneListener {
   close(): void {
     this.#filter = null
     this.flush()
-    this.#release(Number.POSITIVE_INFINITY)
+    this.#releaseAll()
   }
 
   #replace(lane: OutgoingLane, shapeCount: number, reader: ByteReader): boolean {
@@ -135,23 +138,42 @@ export class StubSender implements TopicLaneListener {
   }
 
   #answer(channel: PeerChannel, { stream }: OutgoingLane, batch: number, index: number): void {
+    const respond = (...body: Uint8Array[]): void =>
+      channel.frame(topicFrame.fetched, stream, batch, [Uint8Array.of(index), ...body])
     const message = this.#sent.get(batch)?.[index]
-    const refusal = message === undefined ? null : this.#refusalOf(message, channel)
-    if (refusal !== null) message?.topic.dropped(refusal, channel.session.peer)
-    if (message === undefined || refusal !== null)
-      return channel.frame(topicFrame.fetched, stream, batch, [Uint8Array.of(index)])
-    const { prefix, payload } = message
-    const head = Uint8Array.of(index, envelopeBit.headers | (payload.cbor ? envelopeBit.cbor : 0))
-    channel.frame(topicFrame.fetched, stream, batch, [head, prefix, payload.bytes])
+    if (message === undefined || this.#delayed.size >= stubsMax) return respond()
+    const { topic, prefix, payload, bytes } = message
+    const refuse = (code: ErrorCode): void => {
+      topic.dropped(code, channel.session.peer)
+      respond()
+    }
+    if (!this.#feed.mayRead(message)) return refuse('ERR_NODOSUM_ACL_DENIED')
+    if (!fitsFrame(payload.bytes.length, prefix, channel.sizeLimit({ isControl: true }).bytesMax))
+      return refuse('ERR_NODOSUM_MESSAGE_TOO_LARGE')
+    const bits = envelopeBit.headers | (payload.cbor ? envelopeBit.cbor : 0)
+    const send = (): void => respond(Uint8Array.of(bits), prefix, payload.bytes)
+    if (channel.replies.hasCapacity(topicsApplication, bytes)) return send()
+    const wait = new AbortController()
+    this.#delayed.add(wait)
+    channel.replies.add({
+      application: topicsApplication,
+      bytes,
+      leftMs: queuedCopyMs,
+      signal: wait.signal,
+      send: () => {
+        this.#delayed.delete(wait)
+        send()
+      },
+      drop: () => {
+        this.#delayed.delete(wait)
+        refuse('ERR_NODOSUM_BACKPRESSURE')
+      },
+    })
   }
 
-  #refusalOf(message: KeptMessage, channel: PeerChannel): ErrorCode | null {
-    if (!this.#feed.mayRead(message)) return 'ERR_NODOSUM_ACL_DENIED'
-    const { bytesMax } = channel.sizeLimit({ isControl: true })
-    if (!fitsFrame(message.payload.bytes.length, message.prefix, bytesMax))
-      return 'ERR_NODOSUM_MESSAGE_TOO_LARGE'
-    const hasRoom = channel.replies.hasCapacity(topicsApplication, message.bytes)
-    return hasRoom ? null : 'ERR_NODOSUM_BACKPRESSURE'
+  #releaseAll(): void {
+    for (const wait of this.#delayed) wait.abort()
+    this.#release(Number.POSITIVE_INFINITY)
   }
 
   #release(lastId: number): void {
