@@ -206,6 +206,17 @@ describe('a new key', () => {
     expect(await read()).toEqual(['new'])
   })
 
+  it('gets an old message whose copy would have waited in the socket of a blocked process', async () => {
+    const { skip, join, read, scheduler } = filtered()
+    skip('8')
+    Object.assign(scheduler, { idleMs: () => 0 })
+    scheduler.runFor(40)
+    const nowMs = scheduler.nowMs.bind(scheduler)
+    scheduler.nowMs = () => nowMs() + 5_000
+    join('8')
+    expect(await read()).toEqual(['8'])
+  })
+
   it('gets an old message whose copy would have waited in a paused lane', async () => {
     const { skip, join, read, scheduler, stubs } = filtered()
     skip('8')
