@@ -55,6 +55,30 @@ export const churnScenarios: readonly ChurnScenario[] = [
       }),
   },
   {
+    name: 'topics-keys-orderly',
+    summary: 'publishes race new keys past filters, through joins, drains and breaks: no gap',
+    faults: orderly,
+    workload: (log, toss) =>
+      new TopicWorkload(log, {
+        isOrderly: true,
+        overflows: false,
+        expiresEarly: toss(),
+        racesKeys: true,
+      }),
+  },
+  {
+    name: 'topics-keys-swarm',
+    summary: 'publishes race new keys through kills, pauses and partitions: no loss without a gap',
+    faults: all,
+    workload: (log, toss) =>
+      new TopicWorkload(log, {
+        isOrderly: false,
+        overflows: toss(),
+        expiresEarly: toss(),
+        racesKeys: true,
+      }),
+  },
+  {
     name: 'state-handover',
     summary: 'state per key, only in memory, through joins and drains: no lost update',
     faults: orderly,

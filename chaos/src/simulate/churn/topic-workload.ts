@@ -16,6 +16,7 @@ type TopicName = keyof typeof topics
 const topicNames = Object.keys(topics) as TopicName[]
 /** `*` is ordinary text in a key. */
 const keyParts = ['a', '*']
+type Key = { tenant: string; room: string }
 const padding = new Uint8Array(30_000)
 
 interface TopicSettings {
@@ -27,6 +28,8 @@ interface TopicSettings {
   readonly overflows: boolean
   /** Lanes and sessions expire within seconds. */
   readonly expiresEarly: boolean
+  /** Most messages are for nobody, so that subscribers filter, and publishes race each new key. */
+  readonly racesKeys?: boolean
 }
 
 interface Client {
@@ -35,6 +38,8 @@ interface Client {
   readonly subscribes: boolean
   hasSubscribed: boolean
   readonly closers: (() => void)[]
+  /** The key of this process's latest race. */
+  racedKey: Key | null
 }
 
 /** Nodes publish bursts in two contracts, while they open and close subscriptions. */
@@ -58,11 +63,14 @@ export class TopicWorkload implements Workload {
       subscribes: process.random.integer(0, 4) > 0,
       hasSubscribed: false,
       closers: [],
+      racedKey: null,
     })
-    const { overflows, expiresEarly, isLossless } = this.#settings
+    const { overflows, expiresEarly, isLossless, racesKeys } = this.#settings
+    // A filter ends with its lane.
+    const laneIdleMs = racesKeys ? 1_000 : 100
     const streams = {
       ...(overflows && { laneBufferBytesMax: 131_072, laneWindowBytes: 65_536 }),
-      ...(expiresEarly && { retentionMs: 1_000, laneIdleMs: 100, lanesPerApplicationMax: 7 }),
+      ...(expiresEarly && { retentionMs: 1_000, laneIdleMs, lanesPerApplicationMax: 7 }),
     }
     const messaging = {
       ...(overflows && { memoryBytesMax: 2_097_152 }),
@@ -75,6 +83,7 @@ export class TopicWorkload implements Workload {
     const client = this.#clients.get(process) as Client
     if (this.#settings.isLossless) return this.#burst(process, node, client)
     if (client.idleSteps-- > 0) return
+    if (this.#settings.racesKeys) return this.#keyedStep(process, node, client)
     const { random } = process
     const drawTopic = () => random.pick(topicNames) as TopicName
     if (client.subscribes && !client.hasSubscribed) {
@@ -117,7 +126,9 @@ export class TopicWorkload implements Workload {
       if (cluster.nowMs() >= nextProbeMs) {
         nextProbeMs = cluster.nowMs() + 7_000
         probes = running.flatMap((process) =>
-          topicNames.map((name) => this.#publish(process, process.node, name, false)),
+          this.#settings.racesKeys
+            ? running.map((to) => this.#publish(process, process.node, 'said', false, homeOf(to)))
+            : topicNames.map((name) => this.#publish(process, process.node, name, false)),
         )
       }
       return this.#checker.undelivered(probes)
@@ -131,6 +142,46 @@ export class TopicWorkload implements Workload {
     client.hasSubscribed = true
     const count = process.random.integer(0, 30) === 0 ? 40 : process.random.integer(0, 1)
     for (let left = count; left > 0; left -= 1) this.#publish(process, node, 'said', false)
+  }
+
+  #keyedStep(process: SimulatedProcess, node: Node, client: Client): void {
+    const { random } = process
+    // This one stays open, so that later ones resolve without asking the publishers.
+    if (!client.hasSubscribed) void this.#subscribe(process, node, 'said', homeOf(process))
+    client.hasSubscribed = true
+    if (random.integer(0, 11) === 0) for (const close of client.closers.splice(0, 3)) close()
+    for (let left = random.integer(2, 12); left > 0; left -= 1) {
+      const [other, { racedKey }] = random.pick([...this.#clients]) as [SimulatedProcess, Client]
+      const wanted = random.integer(0, 9) === 0 && random.pick([homeOf(other), racedKey])
+      const isLarge = this.#settings.overflows && random.integer(0, 7) === 0
+      this.#publish(process, node, 'said', isLarge, wanted || drawRareKey(process))
+    }
+    if (random.integer(0, 3) === 0) void this.#race(process, node, client)
+  }
+
+  /** Subscribes to a new key, and lets others publish to it before they can have heard of it. */
+  async #race(process: SimulatedProcess, node: Node, client: Client): Promise<void> {
+    const { random } = process
+    const name = random.pick(['said', 'said', 'said', 'typed', 'changed']) as TopicName
+    // In the home tenant, one subscription gets copies and fetched messages, which must keep their order.
+    const tenant = random.pick([homeOf(process).tenant, drawRareKey(process).tenant]) as string
+    const key = { ...drawRareKey(process), tenant }
+    client.racedKey = key
+    const isWide = random.integer(0, 29) === 0
+    const patterns = isWide ? [{}, { room: key.room }] : [key, key, { tenant }]
+    const pattern = random.pick<Record<string, string>>(patterns) ?? key
+    await this.#subscribe(process, node, name, pattern, client.closers)
+    for (const publisher of this.#clients.keys()) {
+      if (random.integer(0, 2) === 0) continue
+      const publish = (): void => {
+        for (let left = random.integer(1, 4); left > 0 && publisher.isUp; left -= 1) {
+          const drawn = random.pick([key, key, homeOf(process), drawRareKey(process)])
+          this.#publish(publisher, publisher.node, name, false, drawn)
+        }
+      }
+      if (publisher.isServing && random.integer(0, 1) === 0) publish()
+      else publisher.after(random.integer(0, 4), publish)
+    }
   }
 
   async #subscribe(
@@ -157,8 +208,13 @@ export class TopicWorkload implements Workload {
     })
   }
 
-  #publish(process: SimulatedProcess, node: Node, name: TopicName, isLarge: boolean): Publication {
-    const key = drawKey(process)
+  #publish(
+    process: SimulatedProcess,
+    node: Node,
+    name: TopicName,
+    isLarge: boolean,
+    key: Key = drawKey(process),
+  ): Publication {
     const includeSelf = process.random.integer(0, 4) > 0
     const publication = this.#checker.publishing(process, { topic: name, key }, includeSelf)
     const message = { id: publication.id, ...(isLarge && { padding }) }
@@ -190,6 +246,14 @@ export class TopicWorkload implements Workload {
   }
 }
 
-function drawKey({ random }: SimulatedProcess): { tenant: string; room: string } {
+function drawKey({ random }: SimulatedProcess): Key {
   return { tenant: random.pick(keyParts) as string, room: random.pick(keyParts) as string }
+}
+
+function drawRareKey({ random }: SimulatedProcess): Key {
+  return { tenant: `t${random.integer(0, 199)}`, room: `r${random.integer(0, 19)}` }
+}
+
+function homeOf({ id }: SimulatedProcess): Key {
+  return { tenant: id, room: 'home' }
 }
