@@ -168,8 +168,10 @@ export class TopicWorkload implements Workload {
     const key = { ...drawRareKey(process), tenant }
     client.racedKey = key
     const isWide = random.integer(0, 29) === 0
-    const patterns = isWide ? [{}, { room: key.room }] : [key, key, { tenant }]
-    const pattern = random.pick<Record<string, string>>(patterns) ?? key
+    const patterns: Record<string, string>[] = isWide
+      ? [{}, { room: key.room }]
+      : [key, key, { tenant }]
+    const pattern = random.pick(patterns) ?? key
     await this.#subscribe(process, node, name, pattern, client.closers)
     for (const publisher of this.#clients.keys()) {
       if (random.integer(0, 2) === 0) continue
