@@ -183,7 +183,7 @@ test('a fetch survives a broken connection and a short partition', async () => {
   const events = await cluster.run(race(a, b))
   await cluster.advance(2.5 * delayMs)
   cluster.breakConnections('a', 'b')
-  cluster.partition(['a'], ['b'])
+  cluster.partition(['a'], ['b', 'c'])
   await cluster.advance(1_500)
   expect(events).toEqual([])
   cluster.heal()
@@ -192,7 +192,24 @@ test('a fetch survives a broken connection and a short partition', async () => {
   expect(events).toEqual([1, 2])
 })
 
-/** Of `said`, only the node `allowed` may use the verb. */
+test('a fetch that is lost with its session causes a gap', async () => {
+  const { cluster, a, b } = await filtered({
+    options: { layers: { streams: { retentionMs: 1_000 } } },
+  })
+  const events = await cluster.run(race(a, b))
+  await cluster.advance(2.5 * delayMs)
+  cluster.breakConnections('a', 'b')
+  cluster.partition(['a'], ['b', 'c'])
+  await cluster.advance(3_000)
+  cluster.heal()
+  await cluster.advance(30_000)
+  expect(events).toEqual(['missed'])
+  await cluster.run(say(a, fresh, 2))
+  await cluster.advance(1_000)
+  expect(events).toEqual(['missed', 2])
+})
+
+/** Only the node `allowed` may use the verb. */
 const only = (verb: 'publish' | 'subscribe', allowed: string) => ({
   access: {
     rules: [
@@ -203,23 +220,26 @@ const only = (verb: 'publish' | 'subscribe', allowed: string) => ({
 })
 
 test.each([
-  { verb: 'subscribe', checker: 'a' },
-  { verb: 'publish', checker: 'b' },
-] as const)('a new rule for $verb fails a fetch, with a gap', async ({ verb, checker }) => {
-  const { cluster, a, b } = await filtered()
-  const events = await cluster.run(race(a, b))
-  await cluster.advance(1.5 * delayMs)
-  await cluster.node(checker).reconfigure(only(verb, checker))
-  await cluster.advance(5_000)
-  expect(events).toEqual([expect.stringMatching(/^(missed|denied)$/)])
+  { verb: 'subscribe', checker: 'a', expected: [1, 'denied'] },
+  { verb: 'publish', checker: 'b', expected: ['denied'] },
+] as const)(
+  'a fetch does not get around a new rule for $verb',
+  async ({ verb, checker, expected }) => {
+    const { cluster, a, b } = await filtered()
+    const events = await cluster.run(race(a, b))
+    // As with copies, the publisher's rules apply when it publishes, and the subscriber's on arrival.
+    await cluster.node(checker).reconfigure(only(verb, checker))
+    await cluster.run(say(a, fresh, 2))
+    await cluster.advance(5_000)
+    expect([...new Set(events)]).toEqual(expected)
 
-  await cluster
-    .node(checker)
-    .reconfigure({ access: { rules: [{ application: 'rooms', from: ['*'] }] } })
-  await cluster.run(say(a, fresh, 2))
-  await cluster.advance(1_000)
-  expect(events.slice(1)).toEqual([2])
-})
+    const rules = [{ application: 'rooms', from: ['*'] }]
+    await cluster.node(checker).reconfigure({ access: { rules } })
+    await cluster.run(say(a, fresh, 3))
+    await cluster.advance(1_000)
+    expect(events.at(-1)).toBe(3)
+  },
+)
 
 test('a denied subscriber gets no stubs, which would tell it of keys', async () => {
   const { cluster, a, b, atHome } = await filtered()
@@ -240,4 +260,41 @@ test('a denied subscriber gets no stubs, which would tell it of keys', async () 
   // The copy and the notices of denial leave less than a hash for each of 300 messages.
   expect(sentBytes(a, b) - before).toBeLessThan(text.length + 300 * 2)
   expect([atHome, new Set(whispers)]).toEqual([[1, 2], new Set(['denied'])])
+})
+
+test('a denied publisher gets no filter, which would tell it of keys', async () => {
+  const { cluster, a, b } = await start({
+    options: (id) => (id === 'b' ? only('publish', 'b') : {}),
+  })
+  await cluster.run(hear(b, home))
+  await noise(cluster, a, b)
+  expect(await noise(cluster, a, b)).toBeGreaterThan(text.length)
+})
+
+test('a burst of large skipped messages arrives without a gap', async () => {
+  const { cluster, a, b } = await filtered()
+  const large = 'x'.repeat(1_000_000)
+  const burst = async (): Promise<unknown[]> => {
+    const events = await hear(b, fresh)
+    await Promise.all(range(12).map((n) => a.publish(rooms.said, fresh, { n, text: large })))
+    return events
+  }
+  const events = await cluster.run(burst())
+  await cluster.advance(10_000)
+  expect(events).toEqual(range(12))
+})
+
+test('a fetch waits behind large replies, and causes no gap', async () => {
+  const { cluster, a, b } = await filtered()
+  a.application('files').onRequest(() => new Uint8Array(1_000_000))
+  await cluster.advance(2_000)
+  const downloads = Promise.allSettled(
+    range(40).map(() => b.application('files').request('a', null)),
+  )
+  await cluster.advance(2 * delayMs)
+  const events = await cluster.run(hear(b, fresh))
+  await a.publish(rooms.said, fresh, { n: 1, text: 'x'.repeat(1_000_000) })
+  await cluster.run(downloads)
+  await cluster.advance(5_000)
+  expect(events).toEqual([1])
 })

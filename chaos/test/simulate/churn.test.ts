@@ -1,4 +1,7 @@
-import { describe, expect, it } from 'vitest'
+import { everyNth, replaced } from '@nodosum/testkit/internal'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { StubSender } from '../../../packages/messaging/src/topics/keys/stub-sender.ts'
+import { topicFrame } from '../../../packages/messaging/src/wire/topic-frames.ts'
 import { plantedChurnBugs } from '../../src/simulate/churn/churn-bugs.ts'
 import { runCluster } from '../../src/simulate/cluster/run-cluster.ts'
 import { scenarioOf } from '../../src/simulate/cluster-scenarios.ts'
@@ -23,6 +26,21 @@ const cases: readonly (readonly [string, seeds: number[], events: string[]])[] =
   ['limits-swarm', [1], ['fault kill', 'limited', 'rejections']],
 ]
 
+/** Lists the types of the frames that publishers get for routing by key. `forgets` makes a fetch fail. */
+function watchFrames(forgets: () => boolean = () => false): number[] {
+  const types: number[] = []
+  const restore = replaced(StubSender.prototype, 'control', (right) => {
+    return function control(this: StubSender, channel, lane, type, batch, reader) {
+      types.push(type)
+      if (type === topicFrame.fetch && forgets())
+        right.call(this, channel, lane, topicFrame.seen, batch, reader)
+      return right.call(this, channel, lane, type, batch, reader)
+    }
+  })
+  onTestFinished(restore)
+  return types
+}
+
 describe('topics and state per key on simulated time', { timeout: 300_000 }, () => {
   it.each(cases)('meet their guarantees: %s', async (name, seeds, events) => {
     const seen: string[] = []
@@ -32,6 +50,29 @@ describe('topics and state per key on simulated time', { timeout: 300_000 }, () 
       seen.push(...Object.keys(result.metrics))
     }
     expect(events.filter((event) => !seen.includes(event))).toEqual([])
+  })
+
+  it.each([
+    ['topics-keys-orderly', [1], restarts],
+    ['topics-keys-swarm', [1, 2], ['fault kill', 'fault partition', 'gap failed', 'gap missed']],
+  ])('meet them with filters, stubs and fetches: %s', async (name, seeds, events) => {
+    const frames = watchFrames()
+    const seen: string[] = []
+    for (const seed of seeds) {
+      const result = await runCluster(scenarioOf(name), seed)
+      expect(result).toMatchObject({ seed, outcome: 'ok', violations: [] })
+      seen.push(...Object.keys(result.metrics))
+    }
+    expect(seen).toEqual(expect.arrayContaining(events))
+    for (const name of ['filter', 'keys', 'seen', 'fetch'] as const)
+      expect(frames.filter((type) => type === topicFrame[name]).length, name).toBeGreaterThan(20)
+  })
+
+  it('report a gap for each fetch that fails', async () => {
+    watchFrames(everyNth(5))
+    const { violations, metrics } = await runCluster(scenarioOf('topics-keys-swarm'), 1)
+    expect(violations).toEqual([])
+    expect(metrics['gap missed']).toBeGreaterThan(20)
   })
 
   it.each(['topics-swarm', 'state-swarm'])(

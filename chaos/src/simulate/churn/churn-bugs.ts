@@ -8,6 +8,7 @@ import { Feed } from '../../../../packages/messaging/src/topics/feed.ts'
 import { Feeds } from '../../../../packages/messaging/src/topics/feeds.ts'
 import { HandlerSubscription } from '../../../../packages/messaging/src/topics/handler-subscription.ts'
 import { KeyIndex } from '../../../../packages/messaging/src/topics/key-index.ts'
+import { StubReader } from '../../../../packages/messaging/src/topics/keys/stub-reader.ts'
 import type { Delivery } from '../../../../packages/messaging/src/topics/subscription.ts'
 import type { BugSearch } from '../bug-search.ts'
 import { type ClusterResult, runCluster } from '../cluster/run-cluster.ts'
@@ -102,6 +103,32 @@ export const plantedChurnBugs: readonly ChurnBug[] = [
         return function offer(this: Feed, ...message) {
           if (this.peer.state !== 'present') this.queue.shed()
           return right.apply(this, message)
+        }
+      }),
+  },
+  {
+    name: 'drops-fetched',
+    says: 'One fetched message in five is dropped without a gap.',
+    breaks: 'a message arrives, or a gap is reported afterwards',
+    place: ['topics-keys-orderly', 1],
+    plant: () =>
+      replaced(StubReader.prototype, 'read', (right) => {
+        const isDropped = everyNth(5)
+        return function read(this: StubReader, batch, deliver) {
+          return right.call(this, batch, (...fetched) => (isDropped() ? null : deliver(...fetched)))
+        }
+      }),
+  },
+  {
+    name: 'overtakes-fetches',
+    says: 'A lane delivers later copies while it fetches a message.',
+    breaks: "messages arrive in the publisher's order",
+    place: ['topics-keys-orderly', 1],
+    plant: () =>
+      replaced(StubReader.prototype, 'read', (right) => {
+        return function read(this: StubReader, ...stubs) {
+          void right.apply(this, stubs)
+          return null
         }
       }),
   },
