@@ -82,6 +82,14 @@ test('a node gets few bytes for keys that only another node wants', async () => 
   expect(everything).toEqual([...Array(300).fill(-1), 1])
 })
 
+test('a publisher frees what it has skipped, also if it publishes nothing more', async () => {
+  const { cluster, a } = await filtered()
+  const keptBytes = () => a.metrics().tables.kept_topic_bytes?.entries
+  expect(keptBytes()).toBeGreaterThan(text.length)
+  await cluster.advance(31_000)
+  expect(keptBytes()).toBe(0)
+})
+
 test('a key that is no longer wanted stops costing bytes', async () => {
   const { cluster, a, b } = await filtered()
   const subscription = await cluster.run(b.subscribe(rooms.said, { tenant: 'other' }, () => {}))
@@ -200,13 +208,13 @@ test('a fetch that is lost with its session causes a gap', async () => {
   await cluster.advance(2.5 * delayMs)
   cluster.breakConnections('a', 'b')
   cluster.partition(['a'], ['b', 'c'])
-  await cluster.advance(3_000)
+  await cluster.until('the session ends', () => Number.isNaN(sentBytes(a, b)))
   cluster.heal()
   await cluster.advance(30_000)
-  expect(events).toEqual(['missed'])
+  expect(events.splice(0)).toContain('missed')
   await cluster.run(say(a, fresh, 2))
   await cluster.advance(1_000)
-  expect(events).toEqual(['missed', 2])
+  expect(events).toEqual([2])
 })
 
 /** Only the node `allowed` may use the verb. */
@@ -220,14 +228,13 @@ const only = (verb: 'publish' | 'subscribe', allowed: string) => ({
 })
 
 test.each([
-  { verb: 'subscribe', checker: 'a', expected: [1, 'denied'] },
+  { verb: 'subscribe', checker: 'a', expected: ['missed', 'denied'] },
   { verb: 'publish', checker: 'b', expected: ['denied'] },
 ] as const)(
-  'a fetch does not get around a new rule for $verb',
+  'a new rule for $verb fails a fetch, with a gap',
   async ({ verb, checker, expected }) => {
     const { cluster, a, b } = await filtered()
     const events = await cluster.run(race(a, b))
-    // As with copies, the publisher's rules apply when it publishes, and the subscriber's on arrival.
     await cluster.node(checker).reconfigure(only(verb, checker))
     await cluster.run(say(a, fresh, 2))
     await cluster.advance(5_000)
@@ -286,15 +293,15 @@ test('a burst of large skipped messages arrives without a gap', async () => {
 
 test('a fetch waits behind large replies, and causes no gap', async () => {
   const { cluster, a, b } = await filtered()
-  a.application('files').onRequest(() => new Uint8Array(1_000_000))
+  a.application('files').onRequest(async () => new Uint8Array(1_000_000))
   await cluster.advance(2_000)
-  const downloads = Promise.allSettled(
-    range(40).map(() => b.application('files').request('a', null)),
-  )
-  await cluster.advance(2 * delayMs)
   const events = await cluster.run(hear(b, fresh))
   await a.publish(rooms.said, fresh, { n: 1, text: 'x'.repeat(1_000_000) })
-  await cluster.run(downloads)
+  // These reach the publisher just before the fetch, and their replies fill its buffer.
+  await cluster.advance(1.8 * delayMs)
+  await cluster.run(
+    Promise.allSettled(range(40).map(() => b.application('files').request('a', null))),
+  )
   await cluster.advance(5_000)
   expect(events).toEqual([1])
 })

@@ -134,6 +134,11 @@ export class TopicWorkload implements Workload {
       return this.#checker.undelivered(probes)
     })
     await eventually(deliveryOrGap, () => this.#checker.unaccounted())
+    if (!this.#settings.racesKeys) return
+    await eventually('publishers free the messages that they kept for a fetch', () => {
+      const keeper = running.find(({ node }) => node.metrics().tables.kept_topic_bytes?.entries)
+      return keeper === undefined ? null : keeper.name
+    })
   }
 
   /** Now and then publishes more than a lane takes, so that the rest waits in the publisher's queue. */
