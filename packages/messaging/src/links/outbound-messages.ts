@@ -12,6 +12,7 @@ import type { Handlers } from '../receive/handlers.ts'
 import type { MethodRoutes } from '../routing/method-routes.ts'
 import { CallCost } from '../routing/node-load.ts'
 import type { PeerChannel } from '../session/peer-channel.ts'
+import type { TopicLaneListener } from '../session/topic-lane-listener.ts'
 import type { ApplicationTraffic } from '../stats/application-traffic.ts'
 import { type Confirmation, LaneLedger } from '../stats/delivery-ledger.ts'
 import { envelopeBit, methodOf } from '../wire/envelope.ts'
@@ -21,7 +22,7 @@ import {
   messageFrame,
   unawaitedName,
 } from '../wire/message-frames.ts'
-import { type TopicLaneListener, topicFrame } from '../wire/topic-frames.ts'
+import { topicFrame } from '../wire/topic-frames.ts'
 import { topicsApplication } from '../wire/topics-application.ts'
 import { SentMethods } from './sent-methods.ts'
 

@@ -22,9 +22,9 @@ import { type TimedCall, TimedCalls } from '../links/timed-calls.ts'
 import type { Importance, MemoryBudget } from '../overload/memory-budget.ts'
 import type { LaneClass } from '../ports.ts'
 import type { NodeLoad } from '../routing/node-load.ts'
+import type { TopicLaneListener } from '../session/topic-lane-listener.ts'
 import type { Confirmation, DeliveryCounters, Watcher } from '../stats/delivery-ledger.ts'
 import { methodOf } from '../wire/envelope.ts'
-import type { TopicLaneListener } from '../wire/topic-frames.ts'
 
 export interface SendSettings {
   readonly confirm: 'accepted' | 'received' | 'handled'

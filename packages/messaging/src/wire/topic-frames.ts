@@ -1,7 +1,3 @@
-import type { ByteReader } from '@nodosum/kernel/internal'
-import type { OutgoingLane } from '../ports.ts'
-import type { PeerChannel } from '../session/peer-channel.ts'
-
 /**
  * The control frames that route a topic lane by key. Each starts with varints for the lane and a number. They end
  * a session with an earlier release, so only a publisher whose status has `takesFilters` gets a first one.
@@ -18,17 +14,3 @@ export const topicFrame = {
   /** To the subscriber; the same, then the message as on the lane, or nothing if it is no longer kept. */
   fetched: 0xa4,
 } as const
-
-/** The publisher's end of those frames. */
-export interface TopicLaneListener {
-  /** Returns a description of a protocol violation, or null. */
-  control(
-    channel: PeerChannel,
-    lane: OutgoingLane,
-    type: number,
-    number: number,
-    reader: ByteReader,
-  ): string | null
-  /** The lane has closed, but its session continues. */
-  laneClosed(): void
-}

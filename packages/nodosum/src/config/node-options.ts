@@ -131,7 +131,8 @@ export interface NodeOptions {
   /**
    * Clusters up to this size connect all nodes in the background, before the first call. Larger ones connect
    * on first use, which can fail calls while the cluster is cold. Raise it if every node calls every other
-   * and a deploy exceeds it, or use hubs. Lower limits on connections take precedence. Default: 128.
+   * and a deploy exceeds it, or use hubs, whose sessions open on first use. Lower limits on connections take
+   * precedence. Default: 128.
    */
   readonly connectAheadMax?: number | undefined
   /**
