@@ -35,6 +35,8 @@ export interface QueuedMessage extends SharedPayload {
   readonly settings: SendSettings
   /** Null for a notice. */
   readonly topic: Topic | null
+  /** Called if it leaves the queue unsent. */
+  readonly onDropped?: () => void
 }
 
 export function toNotice(prefix: Uint8Array, settings: SendSettings = copySettings): QueuedMessage {
@@ -161,6 +163,7 @@ export class FeedQueue {
 
   #drop(message: QueuedMessage, code: ErrorCode): void {
     message.topic?.dropped(code, this.#lane.peer)
+    message.onDropped?.()
     this.#release(message)
   }
 

@@ -70,7 +70,7 @@ export class Feed {
       refused: () => this.confirmed.skipped(scheduler.nowMs()),
     })
     this.stubs = new StubSender(deps.kept, scheduler, {
-      send: (batch) => this.#sendStubs(batch),
+      send: (batch, onDropped) => this.#sendStubs(batch, onDropped),
       mayRead: ({ topic }) => topic.authorize(environment.access, 'subscribe', peer) === null,
     })
     lane.topicListener = this.stubs
@@ -126,12 +126,13 @@ export class Feed {
     this.lane.close(this.#closed)
   }
 
-  #sendStubs(batch: Uint8Array): void {
+  #sendStubs(batch: Uint8Array, onDropped: () => void): void {
     const stubs = toStubs(batch)
     const { payload, prefix, settings } = stubs
     if (this.queue.bytes === 0 && this.lane.offerCopy(payload, prefix, settings.marks)) return
-    if (this.isFull) this.queue.addGap()
-    else this.queue.add(stubs)
+    if (!this.isFull) return this.queue.add({ ...stubs, onDropped })
+    this.queue.addGap()
+    onDropped()
   }
 
   #reportDenials(): void {

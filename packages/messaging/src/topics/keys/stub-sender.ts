@@ -19,7 +19,8 @@ const stubDelayMaxMs = 30_000
 const batchBytesMax = 262_144
 
 interface StubFeed {
-  send(batch: Uint8Array): void
+  /** Calls `onDropped` if a gap notice takes the place of the batch, which nobody will then confirm. */
+  send(batch: Uint8Array, onDropped: () => void): void
   /** Asks the access rules, which may have changed since the stub. */
   mayRead(message: KeptMessage): boolean
 }
@@ -83,7 +84,7 @@ export class StubSender implements TopicLaneListener {
       hashes,
     }))
     this.#sent.set(id, messages)
-    this.#feed.send(encodeStubs({ id, stubs }))
+    this.#feed.send(encodeStubs({ id, stubs }), () => this.#free(id))
   }
 
   control(
@@ -178,10 +179,14 @@ export class StubSender implements TopicLaneListener {
   }
 
   #release(lastId: number): void {
-    for (const [id, messages] of this.#sent) {
+    for (const id of this.#sent.keys()) {
       if (id > lastId) return
-      this.#sent.delete(id)
-      for (const message of messages) this.#kept.give(message)
+      this.#free(id)
     }
+  }
+
+  #free(id: number): void {
+    for (const message of this.#sent.get(id) ?? []) this.#kept.give(message)
+    this.#sent.delete(id)
   }
 }
