@@ -10,6 +10,17 @@ function fail(peers: PeersWithPorts): void {
   expect(peers.stateOf('a')).toBe('failed')
 }
 
+function failDraining(peers: PeersWithPorts): void {
+  peers.say('a', { kind: 'gossip' }, stateOf('a', 'draining', { counter: 1 }))
+  fail(peers)
+}
+
+function renew(peers: PeersWithPorts): void {
+  const atMs = peers.nowMs
+  const row = { nodeId: 'a', bootId: bootOf('a'), host: 'a', isMember: true, renewedMs: atMs }
+  peers.core.registryRead(atMs, { atMs, unbrokenSinceMs: 0, rows: [row] })
+}
+
 /** Each lets `a` fail with one kind of evidence that its process has ended. */
 const endings: Readonly<Record<string, (peers: PeersWithPorts) => void>> = {
   'whose port keeps refusing connections'(peers) {
@@ -17,8 +28,8 @@ const endings: Readonly<Record<string, (peers: PeersWithPorts) => void>> = {
     fail(peers)
   },
   'that was draining'(peers) {
-    peers.say('a', { kind: 'gossip' }, stateOf('a', 'draining', { counter: 1 }))
-    fail(peers)
+    renew(peers)
+    failDraining(peers)
   },
   'whose address another member has taken'(peers) {
     fail(peers)
@@ -38,9 +49,7 @@ describe.each(Object.entries(endings))('a failed member %s', (_, end) => {
     const endedMs = peers.nowMs
     for (let second = 0; second < 8; second++) {
       peers.run(1_000, { answering })
-      const atMs = peers.nowMs
-      const row = { nodeId: 'a', bootId: bootOf('a'), host: 'a', isMember: true, renewedMs: atMs }
-      if (isRenewing) peers.core.registryRead(atMs, { atMs, unbrokenSinceMs: 0, rows: [row] })
+      if (isRenewing) renew(peers)
     }
     const lost = peers.core.lost(peers.nowMs).find(({ nodeId }) => nodeId === 'a')
     return { lost, endedMs, nowMs: peers.nowMs }
@@ -56,6 +65,19 @@ describe.each(Object.entries(endings))('a failed member %s', (_, end) => {
     const { lost, nowMs } = observe({ isRenewing: true })
     expect(lost).toMatchObject({ isGone: false, mayHaveRunApart: true, mayRunUntilMs: nowMs })
   })
+})
+
+it('without a table of nodes, a draining member may run behind a partition for three minutes', () => {
+  const peers = new PeersWithPorts({}, { handles: ['checkPort', 'departure'] })
+  const lost = () => peers.core.lost(peers.nowMs).find(({ nodeId }) => nodeId === 'a')
+  peers.join('a', 'b')
+  peers.run(10_000, { answering: ['a', 'b'] })
+  peers.answers.set('a', 'silent')
+  failDraining(peers)
+  peers.run(20_000, { answering })
+  expect(lost()).toMatchObject({ isGone: false, mayRunUntilMs: peers.nowMs })
+  peers.run(160_000, { answering })
+  expect(lost()?.isGone).toBe(true)
 })
 
 describe('a failed member whose host is silent', () => {

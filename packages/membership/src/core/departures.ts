@@ -111,9 +111,13 @@ export class Departures {
 
   #describe(nowMs: number, entry: Entry, departure: Departure): LostProcess {
     const { nodeId, bootId, suspectedForMs } = entry
-    const mayRunUntilMs = this.#mayRunUntilMs(nowMs, entry, departure)
+    const drainEndMs = unseenDrainEndMs(entry, departure)
+    const mayRunUntilMs = Math.min(
+      nowMs,
+      drainEndMs ?? this.#mayRunUntilMs(nowMs, entry, departure),
+    )
     const apartMs = departure.sinceMs + Math.min(inFlightMs, noticeMs - suspectedForMs)
-    const isGone = departure.gone !== null
+    const isGone = departure.gone !== null && nowMs >= (drainEndMs ?? nowMs)
     return { nodeId, bootId, mayRunUntilMs, mayHaveRunApart: mayRunUntilMs > apartMs, isGone }
   }
 
@@ -191,6 +195,13 @@ function signOfLifeMs({ renewedMs, packetMs, linkActiveMs }: Entry): number {
 
 function hasOutlived(entry: Entry, endMs: number): boolean {
   return signOfLifeMs(entry) > endMs + inFlightMs
+}
+
+/** Without a table of nodes, nothing shows whether a draining member goes on behind a partition. */
+function unseenDrainEndMs(entry: Entry, departure: Departure): number | null {
+  const { gone, refused, replacedMs, sinceMs } = departure
+  const isUnseen = entry.renewedMs === null && refused === null && replacedMs === null
+  return gone === 'drained' && isUnseen ? sinceMs + silentMs : null
 }
 
 function isListed(nowMs: number, entry: Entry, { gone, sinceMs }: Departure): boolean {
