@@ -305,3 +305,27 @@ test('a fetch waits behind large replies, and causes no gap', async () => {
   await cluster.advance(5_000)
   expect(events).toEqual([1])
 })
+
+test('a new key gets no acknowledgement of its own', async () => {
+  const { cluster, a, b } = await filtered()
+  const written = (from: Node, to: Node) =>
+    to.metrics().connections.connections.find(({ peer }) => peer === from.id)?.stats.receivedBytes
+  await cluster.run(say(a, home, 0))
+  await cluster.advance(1_000)
+  const [sent = Number.NaN, announced = Number.NaN] = [written(a, b), written(b, a)]
+  await cluster.run(hear(b, fresh))
+  await cluster.advance(20 * delayMs)
+  expect(written(b, a)).toBeGreaterThan(announced)
+  // The simulated link acknowledges each packet, as TCP does.
+  expect(written(a, b)).toBe(sent + 48)
+})
+
+test('a new key that a short partition holds up still gets its message at once', async () => {
+  const { cluster, a, b } = await filtered()
+  cluster.partition(['a', 'c'], ['b'])
+  const events = await cluster.run(race(a, b))
+  await cluster.advance(1_000)
+  cluster.heal()
+  await cluster.advance(2_000)
+  expect(events).toEqual([1])
+})

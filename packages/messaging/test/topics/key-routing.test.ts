@@ -37,7 +37,7 @@ function connect() {
     else expect(publisher.control(channel, lane, type, number, reader)).toBeNull()
   }
   const channel = {
-    session: { peer: 'a' },
+    session: { peer: 'a', control: {} },
     replies: { hasCapacity: () => true },
     sizeLimit: () => ({ bytesMax: 1_048_576 }),
     frame,

@@ -72,6 +72,7 @@ export class SessionCore implements ReaderHost {
       budget: options.budgets.buffered,
       creditLimit: Number.MAX_SAFE_INTEGER,
       pool: options.pool,
+      mayDefer: limits.deferAcknowledgements,
       wake: this.#enqueue,
     })
     this.lifecycle = new LaneLifecycle(this.control, limits, options.laneCounts)

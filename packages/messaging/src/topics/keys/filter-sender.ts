@@ -49,8 +49,14 @@ export class FilterSender implements InterestedLane {
   announce(hashes: Uint8Array): void {
     this.#update()
     this.#credit.announcements(Math.floor(hashes.length / announcementBytes), true)
-    if (this.#credit.isSpent || !this.#fits(hashes.length) || !this.#mayFilter()) this.#withdraw()
-    else this.#write(topicFrame.keys, 0, [hashes])
+    if (this.#credit.isSpent || !this.#fits(hashes.length) || !this.#mayFilter())
+      return this.#withdraw()
+    // Its own acknowledgement would double the packets of a new key (`keyed-30`). If the connection is broken,
+    // the keep-alives or the publisher's next stubs show that, and the resumed session repeats the frame.
+    const { control } = this.#channel.session
+    control.expectsResponse = true
+    this.#write(topicFrame.keys, 0, [hashes])
+    control.expectsResponse = false
   }
 
   stubs(count: number): void {
