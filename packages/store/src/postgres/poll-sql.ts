@@ -22,9 +22,7 @@ export function pollSql(schema: string, features: SchemaFeatures): PollSql {
   const sequence = `pg_get_serial_sequence('${messages}', 'position')`
   const first = (column: string, condition: string): string =>
     `(SELECT ${column} FROM ${messages} WHERE ${condition} ORDER BY ${column} LIMIT 1)`
-  // With visible times, a plan for each run looks cheaper beside a backlog, so the server would never cache one.
-  const inWindow = 'BETWEEN (SELECT $2::bigint) AND (SELECT $3::bigint)'
-  const dueSoon = `cluster = $1 AND due_ms > 0 AND due_ms ${inWindow}`
+  const dueSoon = 'cluster = $1 AND due_ms > 0 AND due_ms BETWEEN $2::bigint AND $3::bigint'
   // These come with each poll, so that an idle node needs no further statement.
   const pausesAndTick = `,
     (SELECT string_agg(name, ',') FROM (SELECT name FROM ${schema}.job_records, ${inIndexOrder}
@@ -32,13 +30,14 @@ export function pollSql(schema: string, features: SchemaFeatures): PollSql {
     (SELECT due_ms FROM ${schema}.schedules, ${inIndexOrder} WHERE cluster = $1 AND due_ms > 0 ORDER BY due_ms LIMIT 1) AS tick`
   const blocked = `, (SELECT group_key FROM ${messages}, ${inIndexOrder} WHERE cluster = $1 AND group_key IS NOT NULL
     AND ${groupStageSql} = ${groupStages.blocked} ORDER BY application, group_key LIMIT 1) AS blocked`
+  // Without `inIndexOrder`, the cached plan of `soon` looks costly beside a backlog, so the server plans each poll anew.
   const state = (rows: string, alsoDue: string): string => `soon AS MATERIALIZED (
-      SELECT position, due_ms FROM ${messages} WHERE ${dueSoon} ORDER BY due_ms LIMIT 100),
+      SELECT position, due_ms FROM ${messages}, ${inIndexOrder} WHERE ${dueSoon} ORDER BY due_ms LIMIT 100),
     state AS MATERIALIZED (SELECT
       CASE WHEN has_sequence_privilege(${sequence}, 'SELECT, USAGE') THEN pg_sequence_last_value(${sequence}::regclass)
         ELSE (SELECT max(position) FROM ${rows}) END AS newest,
       least((SELECT min(due_ms) FROM soon), ${first('due_ms', "cluster = '' AND due_ms > 0")}, ${alsoDue},
-        ${first('expires_ms', `${expiring} AND expires_ms ${inWindow}`)}) AS due,
+        ${first('expires_ms', `${expiring} AND expires_ms BETWEEN $2::bigint AND $3::bigint`)}) AS due,
       (SELECT string_agg(position::text, ',') FROM soon) AS soon,
       date_part('epoch', clock_timestamp())::text AS clock,
       ${planGenerationSql(messages)} AS plans ${hasRecords ? pausesAndTick : ''} ${hasGroupIndex ? blocked : ''})`
