@@ -328,6 +328,7 @@ describe('on PostgreSQL', () => {
     const { pool } = await postgres()
     const { web, run, schema, add, starts, started } = await tenants('PostgreSQL')
     await add('acme', 6)
+    await starts(2)
     await expect.poll(() => blocked(schema)).toHaveLength(4)
     expect(Math.max(...(await blocked(schema)))).toBeLessThanOrEqual(Date.now() + 540_000)
     const { rows: before } = await pool.query(
