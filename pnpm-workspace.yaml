@@ -23,4 +23,6 @@ allowBuilds:
   pnpm: true
   cbor-extract: false
 pmOnFail: ignore
-nodeVersion: 24.18.1
+nodeVersion: 26.15.1
+minimumReleaseAgeExclude:
+  - zod@4.7.4

@@ -129,7 +129,7 @@ async function receive(directory: string, receiver: Receiver): Promise<void> {
       grow.call(this, Math.min(bytes, receiveBufferBytes))
     }
     setInterval(() => {
-      for (const endMs = performance.now() + 30; performance.now() < endMs; );
+      for (const endMs = performance.now() + 30; performance.now() < endMs;);
     }, 100)
   }
   const node = await startNode(directory, to, transport)

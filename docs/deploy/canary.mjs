@@ -40,7 +40,7 @@ async function watch() {
   const probedAt = performance.now() + (settings.minutes > 0 ? probesMs : 0)
   // A wrong URL or token fails here. Later polls tolerate an unreachable admin port.
   let latest = await poll()
-  for (let extraPolls = 0; ; ) {
+  for (let extraPolls = 0; ;) {
     const { lost = [], failures = [], doubts = [], gaps, notes = [], isOpen } = latest
     const canary = sumOf(groups.canary)
     const others = sumOf(groups.others)

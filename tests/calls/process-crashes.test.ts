@@ -42,7 +42,7 @@ describe('when a process dies', () => {
         })
         const diesAtMs: number[] = []
         const endMs = cluster.nowMs() + 5_100
-        for (let killed = 0; error === null && cluster.nowMs() < endMs; ) {
+        for (let killed = 0; error === null && cluster.nowMs() < endMs;) {
           await cluster.advance(10)
           while (diesAtMs.length < poisoned.length) diesAtMs.push(cluster.nowMs() + diesAfterMs)
           while (cluster.nowMs() >= (diesAtMs[killed] ?? Number.POSITIVE_INFINITY)) {

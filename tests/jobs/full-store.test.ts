@@ -29,7 +29,7 @@ function cluster(): (nodeId: string, options?: Partial<NodeOptions>) => Promise<
 
 /** Sends until the store is full, and returns how many messages it accepted. */
 async function fill(send: () => Promise<unknown>): Promise<number> {
-  for (let accepted = 0; ; ) {
+  for (let accepted = 0; ;) {
     const results = await Promise.allSettled(Array.from({ length: 100 }, send))
     const rejected = results.filter((result) => result.status === 'rejected')
     accepted += results.length - rejected.length

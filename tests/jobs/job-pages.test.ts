@@ -63,7 +63,7 @@ async function start(storeOf?: (id: string) => StoreSource | undefined, options 
     },
     pages: async (filter: object, jobs: Pick<Jobs, 'list'> = node.jobs) => {
       const pages: string[][] = []
-      for (let after: string | null | undefined; after !== null; ) {
+      for (let after: string | null | undefined; after !== null;) {
         const page = await cluster.run(jobs.list({ state, newestFirst: true, ...filter, after }))
         pages.push(page.jobs.map(({ id }) => id))
         after = page.next
@@ -165,7 +165,7 @@ it('loses and repeats no job of one millisecond, while newer ones arrive', async
   const ids = (await cluster.run(Promise.all(added))).map(({ id }) => id)
   await cluster.advance(10_000)
   const seen = []
-  for (let after: string | null | undefined; after !== null; ) {
+  for (let after: string | null | undefined; after !== null;) {
     const page = await cluster.run(node.jobs.list({ state, newestFirst: true, limit: 7, after }))
     seen.push(...page.jobs)
     after = page.next

@@ -74,7 +74,7 @@ describe.each([
       )
     }
     const paged = []
-    for (let after: string | null | undefined; after !== null; ) {
+    for (let after: string | null | undefined; after !== null;) {
       const page = await list({ limit: 2, after })
       paged.push(page.jobs.map(({ id }) => id))
       after = page.next

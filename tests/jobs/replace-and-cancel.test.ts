@@ -188,7 +188,7 @@ describe.each([
     for (const name of numbered('next', 30)) {
       await run(web.enqueue(reports.export, name, { id: name, orderingKey: 'key' }))
       const cancelled = web.jobs.cancel(reports.export, name)
-      for (let state = 'waiting'; state !== 'cancelled'; ) {
+      for (let state = 'waiting'; state !== 'cancelled';) {
         expect(state).toBe('waiting')
         state = (await run(web.jobs.get(reports.export, name)))?.state ?? 'unknown'
       }

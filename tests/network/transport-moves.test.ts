@@ -36,7 +36,7 @@ it('a busy link moves to HTTP/2 with every message delivered once and in order',
   const sending = nodes.map(async (node) => {
     const to = node.id === 'a' ? 'b' : 'a'
     let sent = 0
-    for (let batchesOverH2 = 0; batchesOverH2 < 20; ) {
+    for (let batchesOverH2 = 0; batchesOverH2 < 20;) {
       const send = (): Promise<unknown> =>
         node.application('work').send(to, [sent++, padding], { confirm: 'handled' })
       await Promise.all(Array.from({ length: 8 }, send))

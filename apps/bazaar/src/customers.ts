@@ -75,7 +75,7 @@ export class Customers {
   }
 
   async #shop(): Promise<void> {
-    for (let dueMs = performance.now(); !this.#stopped; ) {
+    for (let dueMs = performance.now(); !this.#stopped;) {
       const order = this.#next()
       this.#journal.write({ event: 'order', ...order })
       this.#inFlight.add(order.orderId)

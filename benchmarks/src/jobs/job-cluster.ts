@@ -79,7 +79,7 @@ export class JobCluster {
   /** Warms up the JIT and the connection pools, and finds the size of a round. */
   async warmUp(work: JobsWork): Promise<void> {
     const endMs = performance.now() + warmUpMs
-    for (let jobs = 0; performance.now() < endMs || jobs < this.#warmUpJobs; )
+    for (let jobs = 0; performance.now() < endMs || jobs < this.#warmUpJobs;)
       jobs += (await this.round(work)).count
   }
 

@@ -23,7 +23,7 @@ async function connect(url: string): Promise<pg.Client> {
 }
 
 async function work(client: pg.Client, handle: (job: Job) => Promise<void>): Promise<never> {
-  for (let pollMs = 1; ; ) {
+  for (let pollMs = 1; ;) {
     const { rows } = await client.query<{ id: string; payload: Job }>({ ...claim })
     if (rows.length === 0) {
       await sleep(pollMs)

@@ -51,14 +51,7 @@ const splitFor = (briefMs: number, longMs: number): Fault => ({
 })
 
 export type FaultName =
-  | 'none'
-  | 'kill'
-  | 'pause-3'
-  | 'pause-60'
-  | 'restart-storm'
-  | 'churn'
-  | 'partition'
-  | 'loss-20'
+  'none' | 'kill' | 'pause-3' | 'pause-60' | 'restart-storm' | 'churn' | 'partition' | 'loss-20'
 
 /** All faults, by name. */
 export const faults: Readonly<Record<FaultName, Fault>> = {

@@ -30,7 +30,7 @@ interface Located {
 /** Independent of the reader under test. Returns nothing unless the bytes consist of whole elements. */
 function locateElements(der: Uint8Array): Located[] {
   const elements: Located[] = []
-  for (let start = 0; start < der.length; ) {
+  for (let start = 0; start < der.length;) {
     const first = der[start + 1] ?? 0
     const contentStart = start + 2 + Math.max(0, first - 0x80)
     const digits = der.subarray(start + 2, contentStart)

@@ -33,14 +33,7 @@ export type Call = Request & {
 
 /** A job that has `polled` has postponed itself without any step. One that has `rethrown` has not recognised the copy of a step's error. */
 export type Ending =
-  | 'done'
-  | 'failed'
-  | 'backed off'
-  | 'died'
-  | 'postponed'
-  | 'polled'
-  | 'rethrown'
-  | 'interrupted'
+  'done' | 'failed' | 'backed off' | 'died' | 'postponed' | 'polled' | 'rethrown' | 'interrupted'
 
 export type RunFact =
   | { type: 'start' }

@@ -47,7 +47,7 @@ node.on('undelivered', ({ code }) => undelivered.push(code))
 
 /** Sends in order. Each send waits only for buffer space, so many are in flight. */
 async function sendTo(to: string): Promise<void> {
-  for (let number = 0; !isFinishing; ) {
+  for (let number = 0; !isFinishing;) {
     try {
       await application.send(to, number)
       number += 1

@@ -338,12 +338,7 @@ export type CallAnswer =
 
 /** A section of a node's detailed state, fetched on demand. */
 export type DetailPart =
-  | 'connections'
-  | 'streams'
-  | 'applications'
-  | 'pending-requests'
-  | 'locks'
-  | 'configuration'
+  'connections' | 'streams' | 'applications' | 'pending-requests' | 'locks' | 'configuration'
 
 /** The locks and singletons that one node holds, and its voter status. */
 export interface NodeLocks {

@@ -45,7 +45,7 @@ describe('the dead letters of a cluster', () => {
     cluster.node('d').deadLetters = new FakeLetters(['d1'])
     for (const limit of [1, 2, 3, 4, 100]) {
       const seen: string[] = []
-      for (let next: unknown = ''; next !== null; ) {
+      for (let next: unknown = ''; next !== null;) {
         const after = next === '' ? '' : `&after=${next}`
         const { answer } = await ask(`?limit=${limit}${after}`)
         const letters = answer.letters as { node: string; messageId: string }[]

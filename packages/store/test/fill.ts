@@ -9,7 +9,7 @@ export async function fill(
 ): Promise<{ accepted: number; error: unknown }> {
   const dueMs = 1_700_000_000_000
   const payload = new Uint8Array(payloadBytes)
-  for (let accepted = 0; ; ) {
+  for (let accepted = 0; ;) {
     const results = await Promise.allSettled(
       Array.from({ length: Math.min(200, Math.ceil(1_000_000 / payloadBytes)) }, (_, at) =>
         store.append({ ...message(`id ${accepted + at}`), payload, acceptedMs: dueMs, dueMs }),
@@ -28,7 +28,7 @@ export async function settleAll(
   settlementOf: (message: StoredMessage) => Settlement,
 ): Promise<number> {
   const wanted = { nowMs, untilMs: Number.MAX_SAFE_INTEGER, limit: 1_024, bytesMax: 33_554_432 }
-  for (let count = 0; ; ) {
+  for (let count = 0; ;) {
     const due = await store.due(wanted)
     if (due.length === 0) return count
     await Promise.all(due.map((one) => store.settle(one.position, settlementOf(one))))

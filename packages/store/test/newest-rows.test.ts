@@ -70,7 +70,7 @@ describe.each([
         const filter = { ...unfiltered, application, states: wanted }
         const size = application === undefined && wanted[0] === 'waiting' ? 100 : 4
         const found = []
-        for (let [before, hasMore] = [top, true]; hasMore; ) {
+        for (let [before, hasMore] = [top, true]; hasMore;) {
           const page = await store.newest.jobs(filter, { before, limit: size, scanMax: size })
           found.push(...page.rows)
           ;[before, hasMore] = [Number(page.rows.at(-1)?.position), page.hasMore]

@@ -37,7 +37,7 @@ export async function analyse(
   let pollErrors: readonly string[] = []
   const probedMs = nowMs() + probesMs
   const endMs = nowMs() + settings.minutes * 60_000
-  for (let extraPolls = 0, isLast = settings.minutes === 0; ; ) {
+  for (let extraPolls = 0, isLast = settings.minutes === 0; ;) {
     for (const { node, bootId, state } of report.canaries) {
       if (state !== 'failed' && state !== 'left' && !bootIds.has(node)) bootIds.set(node, bootId)
     }

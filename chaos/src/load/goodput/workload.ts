@@ -103,7 +103,7 @@ export class Handlers {
 /** Uses CPU time; time during which the process is throttled does not count. */
 function burnCpu(ms: number): void {
   let lastMs = performance.now()
-  for (let leftMs = ms; leftMs > 0; ) {
+  for (let leftMs = ms; leftMs > 0;) {
     const nowMs = performance.now()
     leftMs -= Math.min(nowMs - lastMs, descheduledMs)
     lastMs = nowMs

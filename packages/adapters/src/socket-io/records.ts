@@ -31,7 +31,7 @@ export function* decodeRecords(
   batch: Buffer,
   isIrrelevant: (json: string) => boolean,
 ): Generator<unknown> {
-  for (let start = 0; start < batch.length; ) {
+  for (let start = 0; start < batch.length;) {
     const jsonEnd = start + headerBytes + batch.readUInt32BE(start)
     const end = jsonEnd + batch.readUInt32BE(start + 4)
     const json = batch.toString('utf8', start + headerBytes, jsonEnd)

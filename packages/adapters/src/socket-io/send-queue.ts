@@ -131,7 +131,7 @@ export class SendQueue {
 
   async #publishBatch(to: string, batch: Buffer, labels: Labels): Promise<void> {
     this.#batchId += 1
-    for (let offset = 0; offset < batch.length; ) {
+    for (let offset = 0; offset < batch.length;) {
       try {
         const isLast = this.#waiting === 0 && !this.#owesGapNotice
         const fragment = toFragment(batch, this.#batchId, offset, this.#fragmentBytes, isLast)

@@ -39,8 +39,7 @@ export interface DeadLettersRequest {
 
 /** Lists a node's locks, or makes it check the voters or the database. */
 export type LocksRequest =
-  | { readonly locks: 'list'; readonly search: string }
-  | { readonly locks: 'probe' }
+  { readonly locks: 'list'; readonly search: string } | { readonly locks: 'probe' }
 
 /** Fetches the calls of an application that a node has recorded since an earlier response. */
 export interface CallsRequest {

@@ -49,8 +49,7 @@ export type Failure = Omit<FailedDelivery, 'atMs'>
 
 /** At the holder, `error` is what the history stores. On the worker, it is the value that was thrown. */
 export type Ending<Cause = Failure> =
-  | { readonly kind: 'done' }
-  | (Setback & { readonly error: Cause })
+  { readonly kind: 'done' } | (Setback & { readonly error: Cause })
 
 export const done = { kind: 'done' } as const
 

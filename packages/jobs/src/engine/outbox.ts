@@ -545,7 +545,7 @@ export class Outbox<
     const { scheduler } = this.#dependencies
     const finished = Promise.all([this.#stopTasks(), this.#state.idle()])
     if (!this.#lease.isShared) await finished
-    for (let isOver = !this.#lease.isShared; !isOver; ) {
+    for (let isOver = !this.#lease.isShared; !isOver;) {
       const awaitsOnlyStore = this.#executor.running.all.length === 0
       isOver = (await within(scheduler, sharedCloseTimeoutMs, finished)) !== null || awaitsOnlyStore
     }

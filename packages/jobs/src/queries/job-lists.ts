@@ -121,7 +121,7 @@ export class JobLists {
   ): Promise<Pick<KeptCountPage, 'kept' | 'stored'>> {
     const query = { verb: 'countKept', application, group: group?.toWellFormed() } as const
     const kept: KeptCount[] = []
-    for (let before = '~'; ; ) {
+    for (let before = '~'; ;) {
       const answer = (await this.#ask(store, { ...query, before })) ?? []
       // A node of c972ca16 answers with the numbers of kept jobs alone.
       if (Array.isArray(answer)) return { kept: answer as KeptCount[] }
@@ -159,7 +159,7 @@ export class JobLists {
     let restriction: { isRestricted?: true } = {}
     const stores = await this.#stores.all(probeTimeoutMs)
     for (const store of stores.filter(({ id }) => id >= first)) {
-      for (let after: number | null = store.id === first ? Number(position) : 0; after !== null; ) {
+      for (let after: number | null = store.id === first ? Number(position) : 0; after !== null;) {
         if (jobs.length === limit || scansLeft === 0 || bytesLeft <= 0)
           return { jobs, next: `${after}:${store.id}`, ...restriction }
         const part = await this.#listPart(store, { ...request, after, limit: limit - jobs.length })
@@ -224,7 +224,7 @@ export class JobLists {
         : 0
       if (found.size === limit || bytes >= pagePayloadBytesMax) return pageOf(`${state}:`)
       let after = (state === first && within) || undefined
-      for (let isShort = true; isShort; ) {
+      for (let isShort = true; isShort;) {
         const wanted = limit - found.size
         const part = await this.list({ ...page, state, after, limit: wanted })
         for (const job of part.jobs) {

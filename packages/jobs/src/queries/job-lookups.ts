@@ -35,8 +35,7 @@ const resultOptions: CallOptions = new Map([
 const getOptions: CallOptions = new Map([...transactionOptions, ['withPayload', callFlag]])
 
 type Change =
-  | { readonly verb: 'cancel' }
-  | { readonly verb: 'reschedule'; readonly dueMs: number | null }
+  { readonly verb: 'cancel' } | { readonly verb: 'reschedule'; readonly dueMs: number | null }
 
 export interface JobLookupsDependencies extends StoredSchedulesDependencies {
   readonly waiters: JobWaiters

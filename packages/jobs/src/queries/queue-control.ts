@@ -190,7 +190,7 @@ export class QueueControl {
     let total = 0
     for (const store of await this.#stores.all()) {
       for (const state of states) {
-        for (let after: number | null = 0; after !== null; ) {
+        for (let after: number | null = 0; after !== null;) {
           const elapsedMs = Math.floor(scheduler.nowMs() - startedMs)
           const page: BulkRequest = { ...request, state, after, elapsedMs }
           const answer = (await this.#stores.ask(store, page, timeoutMs)) as BulkAnswer | null
@@ -257,7 +257,7 @@ export class QueueControl {
     } as const
     for (const store of await this.#stores.all())
       for (const current of methods)
-        for (let from: unknown = ''; typeof from === 'string'; )
+        for (let from: unknown = ''; typeof from === 'string';)
           from = await this.#stores.ask(store, { ...request, current, from }, timeoutMs)
   }
 

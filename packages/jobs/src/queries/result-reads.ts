@@ -86,7 +86,7 @@ export async function readOutcomes(
 ): Promise<JobRecord[]> {
   const { sizes, pages } = readsOf(context)
   const records: JobRecord[] = []
-  for (const left = [...ids]; left.length > 0; ) {
+  for (const left = [...ids]; left.length > 0;) {
     const some = left.splice(0, sizes.readsMax())
     const read = async (): Promise<void> => {
       for (const record of await context.store.records.lists.read(some, ['outcome', 'labels'])) {

@@ -105,7 +105,7 @@ export function missingKeyOf({ value }: JobRecord): string | undefined {
 
 /** Reads the jobs that an earlier release has finished and that are in no list, in batches. */
 export async function* unlistedOutcomes(lists: KeptLists): AsyncGenerator<readonly JobRecord[]> {
-  for (let after: string | undefined = ''; after !== undefined; ) {
+  for (let after: string | undefined = ''; after !== undefined;) {
     const found: readonly JobRecord[] = await lists.unlisted(after, enlistBatchSize)
     if (found.length > 0) yield found
     after = found[enlistBatchSize - 1]?.id

@@ -74,7 +74,7 @@ export class Planner {
   /** Throws after repeated errors, so that the singleton backs off and a node with a working store takes over. */
   async lead(signal: AbortSignal): Promise<void> {
     try {
-      for (let failures = 0; !signal.aborted; ) {
+      for (let failures = 0; !signal.aborted;) {
         this.#wakeUp = newAbortController()
         let delayMs: number
         try {

@@ -1,8 +1,7 @@
 import { parseCron } from './cron.ts'
 
 export type Timing =
-  | { readonly cron: string; readonly timeZone: string }
-  | { readonly everyMs: number }
+  { readonly cron: string; readonly timeZone: string } | { readonly everyMs: number }
 
 /** Returns the first tick after a time. */
 export type NextTick = (afterMs: number) => number

@@ -100,7 +100,7 @@ async function highestRows<Row extends { readonly position: number }>(
   limit: number,
 ): Promise<Row[]> {
   let highest: Row[] = []
-  for (let after: number | undefined = 0; after !== undefined; ) {
+  for (let after: number | undefined = 0; after !== undefined;) {
     const rows: readonly Row[] = await read({ after, limit: scanRows })
     highest = [...highest, ...rows.filter(isWanted)].sort(compare).slice(0, limit)
     after = rows.at(-1)?.position

@@ -53,7 +53,7 @@ export class JobWatches {
     const pending = this.#pending
     this.#pending = new Map()
     for (const [node, isFirst] of pending) {
-      for (const ids = [...isFirst.keys()]; ids.length > 0; ) {
+      for (const ids = [...isFirst.keys()]; ids.length > 0;) {
         const request: WatchRequest = { kind: 'watch', ids: ids.splice(0, batchMax) }
         channel()
           .request(node, request, { timeoutMs })

@@ -62,7 +62,7 @@ export class WordRandom implements Random {
 
   bytes(length: number): Uint8Array {
     const bytes = new Uint8Array(length)
-    for (let at = 0; at < length; ) {
+    for (let at = 0; at < length;) {
       let word = this.#source.u32()
       for (let used = 0; used < 4 && at < length; used += 1) {
         bytes[at] = word & 0xff

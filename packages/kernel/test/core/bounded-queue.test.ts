@@ -3,10 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { BoundedQueue } from '../../src/index.ts'
 
 type Step =
-  | { kind: 'offer'; item: number }
-  | { kind: 'poll' }
-  | { kind: 'peek' }
-  | { kind: 'clear' }
+  { kind: 'offer'; item: number } | { kind: 'poll' } | { kind: 'peek' } | { kind: 'clear' }
 
 const steps: fc.Arbitrary<Step> = fc.oneof(
   { weight: 10, arbitrary: fc.integer().map((item): Step => ({ kind: 'offer', item })) },

@@ -49,14 +49,7 @@ export interface QuarantineStatus {
  * `restarted`: a new process has the id of one that had not yet failed or left.
  */
 export type MemberChangeKind =
-  | 'joined'
-  | 'suspect'
-  | 'alive'
-  | 'failed'
-  | 'left'
-  | 'draining'
-  | 'updated'
-  | 'restarted'
+  'joined' | 'suspect' | 'alive' | 'failed' | 'left' | 'draining' | 'updated' | 'restarted'
 
 /** A membership event, with the member's current state. */
 export interface MemberChange {

@@ -34,8 +34,7 @@ class EffectQueue {
 
 /** The recipient of a packet: a member, or an address. */
 export type Recipient =
-  | Entry
-  | (PacketAddress & { readonly version?: number; readonly isStranger?: boolean })
+  Entry | (PacketAddress & { readonly version?: number; readonly isStranger?: boolean })
 
 /** Builds outgoing packets and piggybacks gossip on them. */
 export class PacketQueue {

@@ -99,11 +99,11 @@ async function* preparedBatches(
   prepareAt: (index: number) => Promise<Job>,
   scheduler: Scheduler,
 ): AsyncGenerator<Job[]> {
-  for (let next = from; next < to; ) {
+  for (let next = from; next < to;) {
     // A long array must not block the event loop.
     if (next > from) await sleep(scheduler, 0)
     const jobs: Job[] = []
-    for (let bytes = 0; next < to && jobs.length < batchMax.jobs && bytes < batchMax.bytes; ) {
+    for (let bytes = 0; next < to && jobs.length < batchMax.jobs && bytes < batchMax.bytes;) {
       // The first jobs show how many more fit.
       const fitting =
         Math.ceil((batchMax.bytes - bytes) * (jobs.length / (bytes + 1))) || sampleJobs

@@ -81,7 +81,7 @@ export class KeyLookups {
     if (owners.ownerOf(route) !== self) return []
     const rest = [...owners.holders(route.application)]
     const peers: NodeId[] = []
-    for (let [rank, unasked] = [0, 0]; rank < askedMax && unasked < readyMax; ) {
+    for (let [rank, unasked] = [0, 0]; rank < askedMax && unasked < readyMax;) {
       const node = owners.ownerOf(route, rest)
       if (node === undefined) break
       rest.splice(rest.indexOf(node), 1)

@@ -288,7 +288,7 @@ export class Claims {
     if (!this.#hasPulled) await this.#probe(claim)
     const granted = new Set<string>()
     // Members may appear meanwhile. Nothing is awaited between the last check and `pulling`.
-    for (let rest = peers.others(); rest.length > 0; ) {
+    for (let rest = peers.others(); rest.length > 0;) {
       await Promise.all(rest.map((peer) => this.#prepare(claim, peer)))
       for (const [, boot] of rest) granted.add(boot)
       rest = peers.others().filter(([, boot]) => !granted.has(boot))

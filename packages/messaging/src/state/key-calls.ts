@@ -114,7 +114,7 @@ export class KeyCalls {
     for (const [key, queue] of [...this.#queues]) {
       this.#advance(key, false)
       const isAdvancing = nowMs - (this.#startedMs.get(key) ?? -Infinity) < waitMs
-      for (let at = 0; (queue[at]?.untilMs ?? Infinity) <= nowMs; ) {
+      for (let at = 0; (queue[at]?.untilMs ?? Infinity) <= nowMs;) {
         if (isAdvancing && queue[at]?.caller?.isPatient?.()) {
           at += 1
           continue

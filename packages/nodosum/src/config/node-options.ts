@@ -285,13 +285,7 @@ type Filled<Options> = {
   readonly [Name in keyof Options]-?: Exclude<Options[Name], undefined>
 }
 type Defaulted =
-  | 'profile'
-  | 'transport'
-  | 'connectAheadMax'
-  | 'relay'
-  | 'gateway'
-  | 'applications'
-  | 'tags'
+  'profile' | 'transport' | 'connectAheadMax' | 'relay' | 'gateway' | 'applications' | 'tags'
 type Layers = Filled<NodeOptions>['layers']
 /** Unlike `Filled`, this keeps the options that have no default optional. */
 type Parsed<Given> = NonNullable<Given> extends Partial<infer Settings> ? Settings : never

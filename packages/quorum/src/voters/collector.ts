@@ -113,7 +113,7 @@ export class Collector {
       return await registers.change(key, change, { ...rewrite, versionMin, roundMin })
     }
     const asked: Promise<unknown>[] = []
-    for (const rest = [...step.request.tombstones]; rest.length > 0; ) {
+    for (const rest = [...step.request.tombstones]; rest.length > 0;) {
       const request = { ...step.request, tombstones: rest.splice(0, voters.tombstonesPerMessage) }
       asked.push(...step.names.map((name) => ask(name, request)))
     }

@@ -341,7 +341,7 @@ export class ElectionService {
     const collect = async (name: string): Promise<readonly string[]> => {
       await voters.compareWith(name)
       const keys: string[] = []
-      for (let from: number | null = 0; from !== null; ) {
+      for (let from: number | null = 0; from !== null;) {
         const request = { kind: 'keys', epoch: electorate.epoch, from } as const
         const page = readMessage.keysPage(await ask(name, request))
         keys.push(...page.keys)

@@ -7,7 +7,7 @@ export function letterLookups(
 ): (position: number) => Promise<DeadLetter | undefined> {
   const batcher = new WriteBatcher(async (positions: readonly number[]) => {
     const found = new Map<number, DeadLetter>()
-    for (let left = positions; left.length > 0; ) {
+    for (let left = positions; left.length > 0;) {
       const after = Math.min(...left) - 1
       const near = left.filter((position) => position <= after + batchLimits.items)
       const page = await store.deadLetters({}, { after, limit: Math.max(...near) - after })

@@ -167,7 +167,7 @@ export function sqlStateOf(error: unknown): string | null {
 /** Returns an error and those that it wraps, outermost first. */
 function chainOf(error: unknown): ClientError[] {
   const chain: ClientError[] = []
-  for (let next = error; typeof next === 'object' && next && chain.length < wrappersMax; ) {
+  for (let next = error; typeof next === 'object' && next && chain.length < wrappersMax;) {
     const one: ClientError = next
     chain.push(one)
     next =

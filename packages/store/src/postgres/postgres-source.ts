@@ -253,7 +253,7 @@ export async function movePostgresJobs(
     const text = `UPDATE ${table} SET cluster = $2 WHERE cluster = $1 AND position = ANY (ARRAY(
       SELECT position FROM ${table} WHERE cluster = $1 ORDER BY position LIMIT ${moveBatchSize} FOR UPDATE))
       RETURNING 1 AS moved`
-    for (let total = 0; ; ) {
+    for (let total = 0; ;) {
       const { length } = await connection.run(text, names)
       total += length
       if (length < moveBatchSize) return total

@@ -24,7 +24,7 @@ export async function runWithinSpace<Result>(
 /** Changes all rows that a statement matches, in batches if the disk is nearly full. Returns the row count. */
 export async function changeAllRows(change: (limit: number) => Promise<number>): Promise<number> {
   let total = 0
-  for (let rowsMax = Number.MAX_SAFE_INTEGER; ; ) {
+  for (let rowsMax = Number.MAX_SAFE_INTEGER; ;) {
     const [changed, limit] = await runWithinSpace(rowsMax, change)
     total += changed
     if (changed < limit) return total

@@ -61,7 +61,7 @@ export async function countEntries(
   nowMs: number,
   except: readonly string[],
 ): Promise<number> {
-  for (let [total, after] = [0, '']; ; ) {
+  for (let [total, after] = [0, '']; ;) {
     const [part] = await run('countKept', nowMs, JSON.stringify(except), listScope + list, after)
     total += Number(part?.count ?? 0)
     if (part?.scanned !== countedRows) return total

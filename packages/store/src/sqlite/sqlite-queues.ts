@@ -173,7 +173,7 @@ export class SqliteQueues implements JobQueues {
   }
 
   async *#ranges(from: number): AsyncGenerator<[after: number, last: number]> {
-    for (let after = from; ; ) {
+    for (let after = from; ;) {
       const [page] = await this.#rows('pageEnd', [after, scanRows])
       if (typeof page?.last !== 'number') return
       yield [after, page.last]

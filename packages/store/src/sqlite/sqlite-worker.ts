@@ -51,9 +51,7 @@ export interface SqliteFailure {
 
 /** The returned rows, the number of changed rows, or an error. */
 export type SqliteResult =
-  | readonly Readonly<Record<string, SqlValue>>[]
-  | number
-  | { readonly failure: SqliteFailure }
+  readonly Readonly<Record<string, SqlValue>>[] | number | { readonly failure: SqliteFailure }
 
 export type SqliteReply =
   | { readonly kind: 'opened'; readonly failure: SqliteFailure | null }

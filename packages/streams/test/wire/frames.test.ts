@@ -60,7 +60,7 @@ describe('frames', () => {
         (sent, cuts) => {
           const bytes = encode(sent)
           const { decoder: into, frames } = decoder()
-          for (let at = 0; at < bytes.length; ) {
+          for (let at = 0; at < bytes.length;) {
             const next = at + (cuts.next().value ?? 0) + 1
             into.push(bytes.subarray(at, next))
             at = next

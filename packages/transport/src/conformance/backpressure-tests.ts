@@ -95,7 +95,7 @@ export const backpressureTests: readonly ConformanceTest[] = [
       let written = 0
       const buffered: number[] = []
       const pump = (): void => {
-        for (let isWanted = true; isWanted && falses < 5; ) {
+        for (let isWanted = true; isWanted && falses < 5;) {
           isWanted = local.write(new Uint8Array(chunkBytes))
           written += chunkBytes
           if (!isWanted) falses += 1

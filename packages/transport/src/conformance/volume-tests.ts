@@ -34,7 +34,7 @@ export const volumeTests: readonly ConformanceTest[] = [
     acceptor.onStream = (stream) => {
       stream.onData = () => stream.reset(1)
     }
-    for (let done = 0; done < count; ) {
+    for (let done = 0; done < count;) {
       const batch = Math.min(run.volumes.lanes, count - done)
       const resets = Array.from({ length: batch }, () => {
         const stream = dialer.openStream()

@@ -15,10 +15,7 @@ export interface Occupancy {
 
 /** The limit that rejected a connection. */
 export type RefusedBy =
-  | 'connectionsMax'
-  | 'connectionsPerSourceMax'
-  | 'halfOpenMax'
-  | 'acceptQueueMax'
+  'connectionsMax' | 'connectionsPerSourceMax' | 'halfOpenMax' | 'acceptQueueMax'
 
 /** The decision on an accepted connection. */
 export type AdmissionDecision =
