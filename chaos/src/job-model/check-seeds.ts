@@ -1,6 +1,6 @@
 /** The property: the history of every plan obeys the rules. */
 import { hash } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { PostgresServer } from '../../../tools/test-support/src/postgres-server.ts'
 import { cases, casesIn } from './cases.ts'
 import { postgresSchema, testStore } from './databases.ts'

@@ -1,5 +1,5 @@
 /** What a history will do. fast-check shrinks towards the first of each list of choices. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 /** A delay or backoff that outlasts every history, so that only `runNow` ends it. */
 export const hourMs = 3_600_000

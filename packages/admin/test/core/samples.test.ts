@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { quantileMs } from '../../src/core/latency.ts'
 import { isPoorLink, LinkHistory } from '../../src/core/link-history.ts'

@@ -1,5 +1,5 @@
 import { newBootId, parseNodeId, seededRandom } from '@nodosum/kernel'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   type NodeRecord,

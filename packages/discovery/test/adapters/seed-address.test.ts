@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { isDialable, parseSeed } from '../../src/adapters/seed-address.ts'
 import { errorOf } from '../errors.ts'

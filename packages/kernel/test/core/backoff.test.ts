@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { fullJitter } from '../../src/core/backoff.ts'
 import { WordRandom } from '../../src/core/random.ts'

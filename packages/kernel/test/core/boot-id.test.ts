@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { bootIdFromBytes, bootIdToBytes, isBootId } from '../../src/core/boot-id.ts'
 import { newBootId, seededRandom } from '../../src/index.ts'

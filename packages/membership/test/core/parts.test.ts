@@ -1,5 +1,5 @@
 import { type BootId, type NodeId, seededRandom } from '@nodosum/kernel'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { AckRate } from '../../src/core/ack-rate.ts'
 import { Dissemination, retransmitLimit } from '../../src/core/dissemination.ts'

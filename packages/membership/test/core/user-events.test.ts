@@ -1,5 +1,5 @@
 import type { NodeId } from '@nodosum/kernel'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { UserEvents } from '../../src/core/user-events.ts'
 import type { EventUpdate } from '../../src/wire/update.ts'

@@ -1,7 +1,7 @@
 // @module-tag ci
 import type { BootId, NodeId } from '@nodosum/kernel'
 import { bootIdFromBytes, isNodeId } from '@nodosum/kernel/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { packetBytesMax, wireLimits } from '../../src/wire/limits.ts'
 import type { Packet, PacketBody, PacketHeader } from '../../src/wire/packet.ts'

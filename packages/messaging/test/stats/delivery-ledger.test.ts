@@ -1,5 +1,5 @@
 import { NodosumError } from '@nodosum/kernel'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { inFlight, LaneLedger, newDeliveryCounters } from '../../src/stats/delivery-ledger.ts'
 

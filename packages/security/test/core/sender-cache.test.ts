@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { ReplayWindow } from '../../src/core/replay-window.ts'
 import { evictedPerSender, SenderCache } from '../../src/core/sender-cache.ts'

@@ -1,5 +1,5 @@
 import { seededRandom } from '@nodosum/kernel'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { encodeSharedKeys } from '../../src/core/key-ring-codec.ts'
 import {

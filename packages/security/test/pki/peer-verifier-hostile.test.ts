@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto'
 import { parseClusterName } from '@nodosum/kernel'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { createPeerVerifier, type PeerVerifier } from '../../src/pki/peer-verifier.ts'
 import { type Issued, issue, nowMs } from '../certificates.ts'

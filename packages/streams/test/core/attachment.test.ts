@@ -1,5 +1,5 @@
 import { type NodeId, parseNodeId } from '@nodosum/kernel'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Attachment } from '../../src/core/attachment.ts'
 

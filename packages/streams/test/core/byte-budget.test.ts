@@ -1,5 +1,5 @@
 import type { LaneClass } from '@nodosum/kernel'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { ByteBudget } from '../../src/core/byte-budget.ts'
 import { ReceiveWindow } from '../../src/core/receive-window.ts'

@@ -1,6 +1,6 @@
 import { newBootId, parseClusterName, parseNodeId, seededRandom } from '@nodosum/kernel'
 import { ByteReader } from '@nodosum/kernel/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   decodeGoodbye,

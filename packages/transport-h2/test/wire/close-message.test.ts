@@ -1,5 +1,5 @@
 import { cutCloseReason } from '@nodosum/kernel/internal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   type CloseMessage,

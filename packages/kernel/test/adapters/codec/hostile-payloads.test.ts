@@ -1,6 +1,6 @@
 // @module-tag ci
 import { Decoder, Encoder } from 'cbor-x/index-no-eval'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { PayloadCodec } from '../../../src/adapters/codec/payload-codec.ts'
 import { checkPlain } from '../../../src/adapters/codec/plain-data.ts'

@@ -1,5 +1,5 @@
 import { Encoder } from 'cbor-x/index-no-eval'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { PayloadCodec } from '../../../src/adapters/codec/payload-codec.ts'
 import { isNodosumError } from '../../../src/core/nodosum-error.ts'

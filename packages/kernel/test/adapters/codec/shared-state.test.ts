@@ -1,5 +1,5 @@
 import { Encoder } from 'cbor-x/index-no-eval'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { PayloadCodec } from '../../../src/adapters/codec/payload-codec.ts'
 
