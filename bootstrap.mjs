@@ -1,23 +1,27 @@
 #!/usr/bin/env node
-// Installs the workspace if necessary, then runs a command on the pinned Node.js version.
-// It has no dependencies, because it must run on a fresh clone with only Node 20 and npm.
+// Installs the workspace if necessary, then runs a command with the workspace's programs on the PATH.
+// It has no dependencies, because it must run on a fresh clone. It is JavaScript, so that an old Node can
+// get as far as the version check.
 import { spawn, spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { delimiter, dirname, join, sep } from 'node:path'
+import { delimiter, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 const root = dirname(fileURLToPath(import.meta.url))
 const modules = join(root, 'node_modules')
 const bin = join(modules, '.bin')
 const isWindows = process.platform === 'win32'
-// On Windows, .bin contains scripts, which need a shell.
-const nodeFolder = isWindows ? join(modules, 'node', 'bin') : bin
-const node = join(nodeFolder, isWindows ? 'node.exe' : 'node')
 const stampFile = join(modules, '.nodosum-install')
 const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
-const pins = manifest.devDependencies
+const pnpmVersion = manifest.devDependencies.pnpm
 const print = (text) => process.stderr.write(`nodosum: ${text}\n`)
+
+const oldestNode = Number.parseInt(manifest.engines.node.replace('>=', ''), 10)
+if (Number.parseInt(process.versions.node, 10) < oldestNode) {
+  process.stderr.write(`Nodosum needs Node ${oldestNode} or newer; this is ${process.version}\n`)
+  process.exit(1)
+}
 
 /** The files that determine the result of an install. */
 function manifests() {
@@ -38,13 +42,8 @@ function wantedStamp() {
   return hash.digest('hex')
 }
 
-function pinnedNodeRuns() {
-  const result = spawnSync(node, ['--version'], { encoding: 'utf8' })
-  return result.status === 0 && result.stdout.trim() === `v${pins.node}`
-}
-
 function installIsCurrent(stamp) {
-  return existsSync(stampFile) && readFileSync(stampFile, 'utf8') === stamp && pinnedNodeRuns()
+  return existsSync(stampFile) && readFileSync(stampFile, 'utf8') === stamp
 }
 
 /** Runs `work` under a lock: concurrent installs in one folder corrupt each other. */
@@ -84,29 +83,18 @@ function isAlive(pid) {
 
 /** Windows needs a shell for npm and the scripts in .bin, and Node.js does not quote for a shell. */
 function invocation(program, args, options) {
+  if (program === 'node') return [process.execPath, args, options]
   if (!isWindows) return [program, args, options]
-  if (program === 'node') return [node, args, options]
   const quote = (word) => (/^[\w@=:./\\-]+$/.test(word) ? word : `"${word.replaceAll('"', '""')}"`)
   return [[program, ...args].map(quote).join(' '), [], { ...options, shell: true }]
 }
 
-function removeModules() {
-  // npm's scripts run on the Node.js in node_modules, and Windows cannot delete a running program.
-  if (isWindows && process.execPath.startsWith(modules + sep)) {
-    print(`the pinned Node is now ${pins.node}; run "node bootstrap.mjs" once, and try again`)
-    process.exit(1)
-  }
-  rmSync(modules, { recursive: true, force: true })
-}
-
 function install(stamp) {
-  // pnpm does not repair a broken .bin/node, so reinstall from scratch.
-  if (existsSync(modules) && !pinnedNodeRuns()) removeModules()
-  print(`installing with pnpm ${pins.pnpm} (once, and after a change of dependencies)`)
+  print(`installing with pnpm ${pnpmVersion} (once, and after a change of dependencies)`)
   const started = Date.now()
   const pnpm = ['pnpm', 'install', '--frozen-lockfile', '--reporter=append-only']
   const result = spawnSync(
-    ...invocation('npm', ['exec', '--yes', `--package=pnpm@${pins.pnpm}`, '--', ...pnpm], {
+    ...invocation('npm', ['exec', '--yes', `--package=pnpm@${pnpmVersion}`, '--', ...pnpm], {
       cwd: root,
       stdio: ['ignore', 2, 2],
       env: { ...process.env, npm_config_node_options: '' },
@@ -118,10 +106,6 @@ function install(stamp) {
         'and a pnpm-lock.yaml that matches the manifests.',
     )
     process.exit(result.status ?? 1)
-  }
-  if (!pinnedNodeRuns()) {
-    print(`${node} is not Node ${pins.node}; remove node_modules and try again`)
-    process.exit(1)
   }
   writeFileSync(stampFile, stamp)
   print(`installed in ${((Date.now() - started) / 1000).toFixed(1)} s`)
@@ -144,7 +128,7 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
     if (signal !== 'SIGINT' || !process.stdin.isTTY) child.kill(signal)
   })
 }
-const PATH = [nodeFolder, bin, process.env.PATH ?? ''].join(delimiter)
+const PATH = [bin, process.env.PATH ?? ''].join(delimiter)
 const options = { cwd: root, stdio: 'inherit', env: { ...process.env, PATH } }
 const child = spawn(...invocation(command, commandArguments, options))
 child.on('error', (error) => {

@@ -23,6 +23,5 @@ allowBuilds:
   pnpm: true
   cbor-extract: false
 pmOnFail: ignore
-nodeVersion: 26.15.1
 minimumReleaseAgeExclude:
   - zod@4.7.4

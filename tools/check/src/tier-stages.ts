@@ -54,7 +54,7 @@ function setUp(tier: Tier): Stage {
   return { name: tier === 'fast' ? 'module build' : 'build', work, isGate: true, isSetUp: true }
 }
 
-/** Users may run Node 22.18; tools/floor installs it. */
+/** Users may run Node 26.0.0; tools/floor installs it. */
 function runOnOldestNode(): Promise<Outcome> {
   const node = `tools/floor/node_modules/node/bin/node${isWindows ? '.exe' : ''}`
   return runVitest({ node, names: oldestNodeFilters('.', isLongRun) })

@@ -1,5 +1,5 @@
 // @module-tag ci
-import { spawn, spawnSync } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import {
   chmodSync,
   copyFileSync,
@@ -7,7 +7,6 @@ import {
   mkdirSync,
   mkdtempSync,
   readFileSync,
-  realpathSync,
   rmSync,
   writeFileSync,
 } from 'node:fs'
@@ -20,20 +19,18 @@ requireAbilities('shell scripts as programs')
 
 const bootstrap = join(import.meta.dirname, '../../../bootstrap.mjs')
 
-/** A checkout with a fake npm that records its arguments and creates a `node` of this version. */
-function checkout(nodeVersion = 'v24.21.0'): string {
+/** A checkout with a fake npm that records its arguments. */
+function checkout(nodeRange = '>=26'): string {
   const root = mkdtempSync(join(tmpdir(), 'nodosum-bootstrap-'))
   onTestFinished(() => rmSync(root, { recursive: true, force: true }))
   copyFileSync(bootstrap, join(root, 'bootstrap.mjs'))
-  const pins = { node: '24.21.0', pnpm: '12.21.0' }
-  writeFileSync(join(root, 'package.json'), JSON.stringify({ devDependencies: pins }))
+  const manifest = { engines: { node: nodeRange }, devDependencies: { pnpm: '12.21.0' } }
+  writeFileSync(join(root, 'package.json'), JSON.stringify(manifest))
   writeFileSync(join(root, 'pnpm-lock.yaml'), 'a lockfile')
   script(join(root, 'fake/npm'), [
     'sleep 0.3',
     `echo "$@" >> ${root}/installs`,
     `mkdir -p ${root}/node_modules/.bin`,
-    `printf '#!/bin/sh\\necho ${nodeVersion}\\n' > ${root}/node_modules/.bin/node`,
-    `chmod +x ${root}/node_modules/.bin/node`,
     'test ! -e fails',
   ])
   return root
@@ -127,40 +124,27 @@ describe('bootstrap.mjs', () => {
     expect(installs(root)).toBe(3)
   })
 
-  it('reinstalls when the installed Node does not run', async () => {
+  it('runs `node` on the Node that started it', async () => {
     const root = checkout()
-    await run(root, ['true'])
-    writeFileSync(join(root, 'node_modules/left-over'), '')
-    rmSync(join(root, 'node_modules/.bin/node'))
-    const { how } = await run(root, ['true'])
-    expect(how).toBe(0)
-    expect(installs(root)).toBe(2)
-    expect(existsSync(join(root, 'node_modules/left-over'))).toBe(false)
+    script(join(root, 'fake/node'), ['echo another Node'])
+    const { output } = await run(root, ['node', '--print', 'process.execPath'])
+    expect(output).toContain(process.execPath)
   })
 
-  it('fails with a message when the install fails or yields the wrong Node version', async () => {
+  it('fails with a message when the install fails', async () => {
     const broken = checkout()
     writeFileSync(join(broken, 'fails'), '')
     const failed = await run(broken, ['echo', 'it runs'])
     expect(failed.how).not.toBe(0)
     expect(failed.output).toContain('the install failed')
     expect(failed.output).not.toContain('it runs')
-    const nameProblem = await run(checkout('v20.0.0'), ['echo', 'it runs'])
-    expect(nameProblem.how).not.toBe(0)
-    expect(nameProblem.output).toContain('is not Node 24.21.0')
   })
 
-  it('asks for a direct run on Windows, instead of deleting the outdated Node that runs it', () => {
-    const root = realpathSync(checkout())
-    const outdated = join(root, 'node_modules/node/bin/node.exe')
-    script(outdated, ['echo v24.0.0'])
-    const windows = `Object.defineProperty(process, 'platform', { value: 'win32' })
-      process.execPath = ${JSON.stringify(outdated)}`
-    writeFileSync(join(root, 'windows.cjs'), windows)
-    const args = ['--require', './windows.cjs', 'bootstrap.mjs']
-    const { status, stderr } = spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' })
-    expect(stderr).toContain('run "node bootstrap.mjs" once')
-    expect([status, existsSync(outdated)]).toEqual([1, true])
+  it('names the version it needs on an older Node, and installs nothing', async () => {
+    const root = checkout('>=100')
+    const output = `Nodosum needs Node 100 or newer; this is ${process.version}\n`
+    expect(await run(root, ['echo', 'it runs'])).toEqual({ how: 1, output })
+    expect(installs(root)).toBe(0)
   })
 
   it('exits with the exit code of the command', async () => {

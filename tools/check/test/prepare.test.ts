@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process'
+import { type SpawnSyncReturns, spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -7,17 +7,19 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 const prepare = join(import.meta.dirname, '../../build/prepare.mjs')
 
 /** A clone in which npm has installed the devDependencies, with a fake pnpm and a fake build. */
-function clone(): string {
+function clone(nodeRange = '>=26'): string {
   const root = mkdtempSync(join(tmpdir(), 'nodosum prepare-'))
   onTestFinished(() => rmSync(root, { recursive: true, force: true }))
   const files = {
-    'package.json': '{ "devDependencies": { "pnpm": "12.21.0" } }',
+    'package.json': JSON.stringify({
+      engines: { node: nodeRange },
+      devDependencies: { pnpm: '12.21.0' },
+    }),
     'node_modules/.package-lock.json': '{}',
-    'node_modules/node/bin/node': 'the running Node.js',
     'npm.cjs': `
       const fs = require('node:fs')
-      fs.rmSync('node_modules', { recursive: true, force: true })
-      fs.mkdirSync('node_modules/.pnpm', { recursive: true })`,
+      fs.mkdirSync('node_modules')
+      fs.mkdirSync('node_modules/.pnpm')`,
     'tools/build/src/all-in-one.ts': `
       const fs = require('node:fs')
       fs.accessSync('node_modules/.pnpm')
@@ -31,33 +33,38 @@ function clone(): string {
   return root
 }
 
-function run(root: string, gitUrl: string | undefined): number | null {
+function run(root: string, gitUrl: string | undefined): SpawnSyncReturns<string> {
   const env = {
     ...process.env,
     npm_package_resolved: gitUrl,
     npm_node_execpath: process.execPath,
     npm_execpath: join(root, 'npm.cjs'),
   }
-  return spawnSync(process.execPath, [prepare], { cwd: root, env }).status
+  return spawnSync(process.execPath, [prepare], { cwd: root, env, encoding: 'utf8' })
 }
 
 describe('prepare.mjs', () => {
-  it('builds a git install without deleting the Node.js that npm has installed', () => {
+  it('builds a git install with pnpm in place of the packages that npm has installed', () => {
     const root = clone()
-    expect(run(root, 'git+file:///clone')).toBe(0)
+    expect(run(root, 'git+file:///clone').status).toBe(0)
     expect(readFileSync(join(root, 'dist/index.js'), 'utf8')).toBe('built')
-    expect(existsSync(join(root, 'node_modules/node/bin/node'))).toBe(true)
+  })
+
+  it('names the version it needs on an older Node', () => {
+    const { status, stderr } = run(clone('>=100'), 'git+file:///clone')
+    expect(stderr).toBe(`Nodosum needs Node 100 or newer; this is ${process.version}\n`)
+    expect(status).toBe(1)
   })
 
   it('fails the install if the build fails', () => {
     const root = clone()
     writeFileSync(join(root, 'tools/build/src/all-in-one.ts'), 'process.exit(3)')
-    expect(run(root, 'git+file:///clone')).toBe(3)
+    expect(run(root, 'git+file:///clone').status).toBe(3)
   })
 
   it('builds nothing when the workspace itself is installed', () => {
     const root = clone()
-    expect(run(root, undefined)).toBe(0)
+    expect(run(root, undefined).status).toBe(0)
     expect(existsSync(join(root, 'dist'))).toBe(false)
   })
 })
