@@ -4,6 +4,6 @@ export default defineConfig({
   entry: ['src/cluster-process.ts', 'src/start-process.ts'],
   format: ['esm'],
   clean: true,
-  target: 'node24',
+  target: 'node26',
   platform: 'node',
 })

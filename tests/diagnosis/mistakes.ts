@@ -167,8 +167,8 @@ const configuration: readonly Mistake[] = [
   {
     mistake: 'an old version of Node.js',
     code: 'ERR_NODOSUM_CONFIG_INVALID',
-    says: ['this is v20.19.0', 'Nodosum needs Node 22.18 or newer'],
-    make: () => requireNodeVersion('20.19.0'),
+    says: ['this is v24.21.0', 'Nodosum needs Node 26 or newer'],
+    make: () => requireNodeVersion('24.21.0'),
   },
 ]
 

@@ -67,7 +67,7 @@ export class Reporter {
   }
 
   #call(listener: () => unknown): void {
-    new Promise((resolve) => resolve(listener())).catch((error: unknown) => this.#warn(error))
+    Promise.try(listener).catch((error: unknown) => this.#warn(error))
   }
 
   #warnOfGap({ reason, nodes }: Gap): void {

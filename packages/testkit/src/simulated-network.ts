@@ -119,8 +119,7 @@ class PacketNetwork implements SimulatedNetwork {
 
   attach(address: SimulatedAddress): SimulatedPort {
     const { host, port: number } = address
-    const ports = this.#ports.get(host) ?? new Map<number, SimulatedPort>()
-    this.#ports.set(host, ports)
+    const ports = this.#ports.getOrInsertComputed(host, () => new Map<number, SimulatedPort>())
     invariant(!ports.has(number), `${host}:${number} is in use`)
     const port: SimulatedPort = {
       address,

@@ -23,12 +23,14 @@ const paths = Object.fromEntries(
 const shared = {
   config: false,
   format: ['esm'],
-  target: 'node22',
+  target: 'node26',
   platform: 'node',
   removeNodeProtocol: false,
   esbuildOptions: (options) => {
     // prepare.mjs does not link the dependencies of every package.
     options.alias = sources
+    // See programBuild.
+    options.supported = { ...options.supported, using: false }
   },
   esbuildPlugins: [
     embeddedPage,

@@ -1,8 +1,8 @@
 /**
  * Run in a package folder after tsup. Adds a `.cjs` for each `.js` and a `.d.cts` for each `.d.ts`, for tools
  * that load only CommonJS: Jest, and TypeScript with `node10`, or with `node16` in CommonJS files. Without them,
- * `nodosum/testing` fails wherever Babel or ts-jest translates tests to CommonJS, which is their default. Jest's
- * `--experimental-vm-modules` loads ES modules for `require` only from Node 24.9 on.
+ * `nodosum/testing` fails wherever Babel or ts-jest translates tests to CommonJS, which is their default. Jest
+ * loads ES modules for `require` only with `--experimental-vm-modules`.
  *
  * Node.js (condition `module-sync`) and bundlers (`module`) take the ES modules for both `import` and `require`,
  * so a program has one copy of Nodosum. If two copies meet all the same, as in a bundle of several programs,
@@ -41,7 +41,7 @@ await build({
   outExtension: { '.js': '.cjs' },
   format: 'cjs',
   platform: 'node',
-  target: 'node22',
+  target: 'node26',
   bundle: true,
   plugins: [fileByFile, thirdParties(esmOnly, 'THIRD-PARTY-LICENSES-CJS.txt')],
   // Jest's sandbox supports `import()` only with a Node.js flag.

@@ -40,11 +40,13 @@ export function programBuild({ entry, bundled = [], optional = [] }: PackageBuil
     entry,
     format: ['esm'],
     clean: true,
-    target: 'node22',
+    target: 'node26',
     platform: 'node',
     // Bundlers do not recognise every built-in module without the `node:` prefix.
     removeNodeProtocol: false,
     esbuildOptions: (options) => {
+      // Not all bundlers parse `using`, and neither does Node 22, which must reach the version check.
+      options.supported = { ...options.supported, using: false }
       options.external = [...(options.external ?? []), ...optional]
     },
     esbuildPlugins: [embeddedPage, ownCommonJs, requiredBuiltins, thirdParties(bundled)],

@@ -153,7 +153,7 @@ export function compileErrors(root: string, snippets: readonly Snippet[]): Probl
     const untyped = join(folder, 'untyped.d.ts')
     writeFileSync(untyped, untypedModules.map((name) => `declare module '${name}'\n`).join(''))
     const program = ts.createProgram([untyped, ...files.keys()], {
-      target: ts.ScriptTarget.ES2024,
+      target: ts.ScriptTarget.ES2025,
       module: ts.ModuleKind.NodeNext,
       moduleResolution: ts.ModuleResolutionKind.NodeNext,
       strict: true,
@@ -163,7 +163,7 @@ export function compileErrors(root: string, snippets: readonly Snippet[]): Probl
       allowImportingTsExtensions: true,
       experimentalDecorators: true,
       emitDecoratorMetadata: true,
-      lib: ['lib.es2024.d.ts', 'lib.esnext.disposable.d.ts'],
+      lib: ['lib.esnext.d.ts'],
       types: ['node'],
       typeRoots: [join(root, 'node_modules/@types')],
       paths: {

@@ -5,6 +5,6 @@ const decorators: ts.CompilerOptions = { experimentalDecorators: true, emitDecor
 
 /** Transpiles a program to JavaScript: Node.js cannot run decorators, and some tools load only CommonJS. */
 export function compiled(program: string, module: ts.ModuleKind = ts.ModuleKind.ESNext): string {
-  const compilerOptions = { ...decorators, target: ts.ScriptTarget.ES2023, module }
+  const compilerOptions = { ...decorators, target: ts.ScriptTarget.ES2025, module }
   return ts.transpileModule(program, { compilerOptions }).outputText
 }

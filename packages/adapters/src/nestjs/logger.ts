@@ -1,4 +1,4 @@
-import { inspect, types } from 'node:util'
+import { inspect } from 'node:util'
 import { Logger as NestLogger } from '@nestjs/common'
 import type { Logger } from 'nodosum'
 import { escapeControls } from 'nodosum/internal'
@@ -41,7 +41,7 @@ function describe(fields: object): string {
 
 /** Returns the frames of an error and its causes, without lines of a message that look like frames. */
 function framesOf(value: unknown, depth: number): string[] {
-  if (depth > 2 || !(types.isNativeError(value) || value instanceof Error)) return []
+  if (depth > 2 || !(Error.isError(value) || value instanceof Error)) return []
   const message = String(value.message)
   const frames = String(value.stack)
     .split('\n')

@@ -38,8 +38,7 @@ export class Limiter {
     }
     checkOptions(options)
     const { name, entriesMax, timeoutMs = defaultTimeoutMs } = options
-    const counters = nodes.get(node) ?? new ClusterCounters(node, entriesMax)
-    nodes.set(node, counters)
+    const counters = nodes.getOrInsertComputed(node, () => new ClusterCounters(node, entriesMax))
     this.prefix = prefixOf(library, name)
     if (counters.stores.has(this.prefix)) {
       throw invalid(`this node already has a store named "${name}"; give each limiter its own name`)

@@ -1,6 +1,5 @@
 /** A request is a JSON array of commands, and its reply has one result for each. */
-// No named import: early releases of Node 20 lack `hash`, and must get as far as the version check.
-import crypto from 'node:crypto'
+import { hash } from 'node:crypto'
 import { NodosumError } from 'nodosum'
 import {
   type Bucket,
@@ -36,7 +35,7 @@ export function keyOf(prefix: string, key: unknown): string {
 
 function digest(text: string): string {
   // UTF-8 would map all lone surrogates to the same bytes.
-  return crypto.hash('sha256', Buffer.from(text, 'utf16le'), 'base64url')
+  return hash('sha256', Buffer.from(text, 'utf16le'), 'base64url')
 }
 
 /** Native JSON is cheaper than the payload codec for many small values (benchmark `nodosum-rate-limit`). */

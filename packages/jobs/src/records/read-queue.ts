@@ -61,8 +61,7 @@ export class NodeQueues {
   }
 
   async run<Value>(node: string, read: () => Promise<Value>): Promise<Value> {
-    const queue = this.#queues.get(node) ?? new ReadQueue(this.#resultsMax)
-    this.#queues.set(node, queue)
+    const queue = this.#queues.getOrInsertComputed(node, () => new ReadQueue(this.#resultsMax))
     try {
       return await queue.run(read)
     } finally {

@@ -23,8 +23,8 @@ function createEmptyResource(): AsyncResource {
     () => new AsyncResource('Nodosum', { requireManualDestroy: true }),
   )
   for (const key of Object.getOwnPropertySymbols(resource)) {
-    // The symbols that hold AsyncLocalStorage stores vary by Node.js version, so clear all but the async ids.
-    // Testing for a number is not enough to find those, because on Node 22 a store can be a number too.
+    // The symbols that hold AsyncLocalStorage stores vary by implementation, so clear all but the async ids.
+    // Testing for a number is not enough, because with `--no-async-context-frame` a store can be one too.
     const isAsyncId =
       typeof Reflect.get(resource, key) === 'number' && key.description !== 'kResourceStore'
     if (!isAsyncId) Reflect.set(resource, key, undefined)
@@ -58,7 +58,7 @@ function callInNewResource<First, Second, Result>(
   )
 }
 
-/** Detects whether a store set with `enterWith` leaks into the next call, as it does before Node 24. */
+/** Detects whether a store set with `enterWith` leaks into the next call, as it does with `--no-async-context-frame`. */
 function enterWithLeaks(): boolean {
   const storage = new AsyncLocalStorage<boolean>()
   const resource = new AsyncResource('Nodosum')

@@ -7,7 +7,7 @@ interface Decoder {
   decode(bytes: Uint8Array): string
 }
 
-// Available in every runtime, but missing from the ES2024 types that pure code compiles against.
+// Available in every runtime, but missing from the ECMAScript types that pure code compiles against.
 const { TextEncoder, TextDecoder } = globalThis as unknown as {
   readonly TextEncoder: new () => Encoder
   readonly TextDecoder: new (

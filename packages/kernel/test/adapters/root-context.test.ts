@@ -33,9 +33,7 @@ const programWith = (loader: string): string => `
 `
 
 /** Node has two implementations of AsyncLocalStorage, and a flag that selects the other one. */
-const otherImplementation = process.versions.node.startsWith('22.')
-  ? '--experimental-async-context-frame'
-  : '--no-async-context-frame'
+const otherImplementation = '--no-async-context-frame'
 
 describe.each([[[]], [[otherImplementation]]])('inRootContext with the flags %j', (flags) => {
   it.each(Object.entries(loaders))('hides every store when loaded by %s', async (_, loader) => {

@@ -272,9 +272,7 @@ export class Feeds {
   #feed(peer: Peer, { handlers }: Topic): Feed {
     const { application } = handlers
     const feeds = this.#subscribers.get(peer) as Map<string, Feed>
-    const feed = feeds.get(application) ?? new Feed(peer, handlers, this.#deps)
-    feeds.set(application, feed)
-    return feed
+    return feeds.getOrInsertComputed(application, () => new Feed(peer, handlers, this.#deps))
   }
 }
 

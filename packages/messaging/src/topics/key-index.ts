@@ -12,8 +12,10 @@ export class KeyIndex<Entry extends { readonly pattern: KeyPattern }> {
   add(entry: Entry): void {
     const mask = maskOf(entry.pattern)
     const text = textOf(entry.pattern, mask)
-    const table = this.#tables.get(mask) ?? new Map<string, Entry | Set<Entry>>()
-    this.#tables.set(mask, table)
+    const table = this.#tables.getOrInsertComputed(
+      mask,
+      () => new Map<string, Entry | Set<Entry>>(),
+    )
     const known = table.get(text)
     if (known instanceof Set) known.add(entry)
     else table.set(text, known === undefined ? entry : new Set([known, entry]))

@@ -3,7 +3,6 @@ import { inRootContext } from '@nodosum/kernel/node/internal'
 import { checkContractCall } from '../base/call-checks.ts'
 import { copiedOptions } from '../base/copied-options.ts'
 import { limitReached } from '../base/failure.ts'
-import { checkSpareDescriptors } from '../base/spare-descriptors.ts'
 import type { TopicMethod } from '../contracts/method.ts'
 import type { PublishOptions } from '../contracts/publish-call.ts'
 import type { TopicCalls, TopicSnapshot } from '../contracts/topic-calls.ts'
@@ -17,7 +16,6 @@ let Service: typeof TopicService | null = null
 
 export async function loadTopics(): Promise<void> {
   if (Service !== null) return
-  checkSpareDescriptors()
   Service = (await import('./topic-service.ts')).TopicService
 }
 

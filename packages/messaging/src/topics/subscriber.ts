@@ -203,8 +203,7 @@ export class Subscriber {
   #announce(topic: Topic): Announced {
     const { scheduler } = this.#environment
     const { application } = topic.handlers
-    const interest = this.#interests.get(application) ?? new Interest(scheduler)
-    this.#interests.set(application, interest)
+    const interest = this.#interests.getOrInsertComputed(application, () => new Interest(scheduler))
     const subscriptions = new TopicSubscriptions(
       topic,
       this.#environment,

@@ -79,8 +79,7 @@ export class TopicSubscriptions implements SubscriptionOwner {
   }
 
   add(subscription: BaseSubscription): void {
-    const index = this.#indexes.get(subscription.method) ?? new KeyIndex()
-    this.#indexes.set(subscription.method, index)
+    const index = this.#indexes.getOrInsertComputed(subscription.method, () => new KeyIndex())
     index.add(subscription)
     this.keys.clear()
     this.topic.stats.subscriptions += 1

@@ -24,8 +24,8 @@ export function monitoringOf(node: unknown): Monitoring | undefined {
 export class Monitoring {
   readonly probes: Probes
   isDevelopment = false
-  readonly #whenListening = deferred<Layers>()
-  readonly #whenJoined = deferred<RunningNode>()
+  readonly #whenListening = Promise.withResolvers<Layers>()
+  readonly #whenJoined = Promise.withResolvers<RunningNode>()
   readonly #scheduler: Scheduler
   #isListening = false
   #joinedAtMs: number | undefined
@@ -76,15 +76,6 @@ export class Monitoring {
         ? (await handler)(request, call)
         : Response.json(this.probes.readiness(), { status: 503 })
   }
-}
-
-/** Avoids `Promise.withResolvers`: on Node 20, `createNode` must get as far as rejecting the version. */
-function deferred<Value>(): { promise: Promise<Value>; resolve(value: Value): void } {
-  let resolve: (value: Value) => void = () => undefined
-  const promise = new Promise<Value>((settle) => {
-    resolve = settle
-  })
-  return { promise, resolve }
 }
 
 async function loadAdmin(

@@ -3,7 +3,6 @@ import { subscribe } from 'node:diagnostics_channel'
 import type { Server, Socket } from 'node:net'
 
 interface AcceptedSocket extends Socket {
-  readonly server?: Server | null
   /** The TCP socket below a TLS socket. */
   readonly _parent?: Socket | null
 }

@@ -207,8 +207,7 @@ class Tally {
   readonly #counts = new Map<string, Map<string, number>>()
 
   add(what: string, to: string): void {
-    const counts = this.#counts.get(what) ?? new Map<string, number>()
-    this.#counts.set(what, counts)
+    const counts = this.#counts.getOrInsertComputed(what, () => new Map<string, number>())
     counts.set(to, (counts.get(to) ?? 0) + 1)
   }
 

@@ -17,7 +17,7 @@ import { hasTracer } from '@nodosum/observability/internal'
 import { TraceHash } from '@nodosum/testkit/internal'
 import type { Node } from '../api/node.ts'
 import type { NodeOptions } from '../config/node-options.ts'
-import { requireBuiltIns } from '../config/node-version.ts'
+import { requireNodeVersion } from '../config/node-version.ts'
 import { type AddNode, addNodeKey } from './add-node.ts'
 import { type ClusterTime, realTime, virtualTime } from './cluster-time.ts'
 import {
@@ -66,7 +66,7 @@ const clusterName = 'test'
  * @throws `CONFIG_INVALID` and the errors of `createNode`, after closing any nodes that have started
  */
 export async function createTestCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
-  requireBuiltIns()
+  requireNodeVersion(process.versions.node)
   const cluster = new TestCluster(testClusterOptions.parse(options))
   try {
     await cluster.begin()

@@ -14,7 +14,7 @@ const defaultOldShare = 0.9
 
 /**
  * A process dies when its old generation is full. V8 reports only the limit of the whole heap, which on
- * Node 24 is 448 MiB with `--max-old-space-size=256`.
+ * Node 26 is 352 MiB with `--max-old-space-size=256`.
  */
 function oldGenerationLimit(): number {
   const flags = [process.env.NODE_OPTIONS, ...process.execArgv].join(' ')

@@ -1,6 +1,5 @@
 import { unescape as percentDecode } from 'node:querystring'
-// A named import of `getCACertificates` would fail on Node 20 before the error that names the required version.
-import tls, { type SecureContext } from 'node:tls'
+import { createSecureContext, getCACertificates, type SecureContext } from 'node:tls'
 import { type HttpResponse, httpRequest } from '@nodosum/kernel/node/internal'
 
 const redirectsMax = 5
@@ -69,9 +68,9 @@ export class FetchedFile {
   /** Keeps the context, because parsing the CAs of the system for each poll would block the event loop. */
   #trusting(ca: string): Trust {
     if (this.#trust?.ca !== ca) {
-      const all = new Set([...tls.getCACertificates(), ...tls.getCACertificates('system'), ca])
+      const all = new Set([...getCACertificates(), ...getCACertificates('system'), ca])
       // cert-manager's `ca.crt` may hold an intermediate without its root.
-      const secureContext = tls.createSecureContext({ ca: [...all], allowPartialTrustChain: true })
+      const secureContext = createSecureContext({ ca: [...all], allowPartialTrustChain: true })
       this.#trust = { ca, secureContext }
     }
     return this.#trust

@@ -1,6 +1,4 @@
-// No named import of `crc32`: early releases of Node 20 lack it, and must get as far as the version check.
-
-import zlib from 'node:zlib'
+import { crc32 } from 'node:zlib'
 import type { MessageToStore } from '@nodosum/kernel'
 import { sqliteHint } from '../list-hint.ts'
 import { runAtOf } from '../message-rows.ts'
@@ -60,7 +58,7 @@ export type StatementName =
   | NewestStatement
   | RecordStatement
 
-/** All statements, by name. Node 22 does not bind numbered parameters, so each `?` takes its own value. */
+/** All statements, by name. */
 export const statements = {
   // Wait for the lock, because the previous process may still be closing the file.
   busyTimeout: 'PRAGMA busy_timeout = 2000',
@@ -236,5 +234,5 @@ export function hasValidChecksum(row: SqlRow): boolean {
 
 /** Statements compute the same with `crc32`. */
 function checksum(envelope: string, payload: Uint8Array): number {
-  return zlib.crc32(payload, zlib.crc32(envelope))
+  return crc32(payload, crc32(envelope))
 }

@@ -86,8 +86,8 @@ export class SqliteThread {
     const worker = new Worker(`(${serveSqlite})(${openDiskReserve})`, {
       eval: true,
       workerData,
-      // Node 22 would print an ExperimentalWarning for SQLite to the application's stderr.
-      execArgv: ['--disable-warning=ExperimentalWarning'],
+      // The application's flags, such as `--input-type` and `--import`, are not meant for this thread.
+      execArgv: [],
     })
     const reply = await new Promise<SqliteReply>((resolve, reject) => {
       worker.once('message', resolve)

@@ -170,7 +170,7 @@ export function decodeGoodbye(bytes: Uint8Array): Goodbye | null {
 }
 
 export function sessionIdFromBytes(bytes: Uint8Array): string {
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')
+  return bytes.toHex()
 }
 
 function sessionIdToBytes(id: string): Uint8Array {

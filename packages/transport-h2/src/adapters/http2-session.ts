@@ -1,10 +1,10 @@
 /** The only module that uses `node:http2`. */
-// No named import of `performServerHandshake`: early releases of Node 20 lack it, and must get as far as the version check.
-import http2, {
+import {
   type ClientHttp2Session,
   type ClientHttp2Stream,
   connect,
   type Http2Session,
+  performServerHandshake,
   type SecureClientSessionOptions,
 } from 'node:http2'
 import type { TLSSocket } from 'node:tls'
@@ -59,7 +59,7 @@ export function startSession(
     const session = connect(origin, { ...options, createConnection: () => socket })
     return new NodeSession(session, session, settings, events)
   }
-  const session = http2.performServerHandshake(socket, options)
+  const session = performServerHandshake(socket, options)
   session.on('stream', (stream, headers) => {
     stream.on('error', ignored)
     if (stream.closed || stream.destroyed) {

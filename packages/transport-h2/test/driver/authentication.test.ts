@@ -147,7 +147,7 @@ describe('certificates', () => {
         return readIdentity(chain)
       },
     })
-    // Like Node 24 towards Node 22.18, this client sends only a key share that the server does not take.
+    // This client sends only a key share that the server does not take.
     const socket = await dialTls(node.address, { credentials, ecdhCurve: 'ffdhe2048:X25519' })
     closers.push(() => socket.destroy())
     await until('the chain is verified', () => chainLengths.length === 1)

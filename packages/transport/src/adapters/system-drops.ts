@@ -35,6 +35,5 @@ export function dropsIn(table: string, address: string, port: number): number | 
 
 /** Formats an address as /proc/net/udp does: hex bytes in little-endian order. */
 function hexOf(host: string): string {
-  const bytes = host.split('.').toReversed().map(Number)
-  return bytes.map((byte) => byte.toString(16).toUpperCase().padStart(2, '0')).join('')
+  return Uint8Array.from(host.split('.'), Number).reverse().toHex().toUpperCase()
 }

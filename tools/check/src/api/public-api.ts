@@ -63,7 +63,7 @@ export function declared(symbol: ts.Symbol, checker: ts.TypeChecker): ts.Symbol 
 /** Skips third-party types: only names are resolved, and this takes a third of the time. */
 function programOf(files: readonly string[]): ts.Program {
   const options: ts.CompilerOptions = {
-    target: ts.ScriptTarget.ES2024,
+    target: ts.ScriptTarget.ES2025,
     module: ts.ModuleKind.NodeNext,
     moduleResolution: ts.ModuleResolutionKind.NodeNext,
     allowImportingTsExtensions: true,

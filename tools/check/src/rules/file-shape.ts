@@ -30,7 +30,7 @@ function checkExports(tree: SourceTree, file: string): Problem[] {
   const text = tree.read(file)
   // Parsing is the main cost, and few files have these tokens.
   if (!/\bexport\s+(default\b|=|(type\s+)?\*)/.test(text)) return []
-  const source = ts.createSourceFile(file, text, ts.ScriptTarget.ES2024, true)
+  const source = ts.createSourceFile(file, text, ts.ScriptTarget.ES2025, true)
   const problems: Problem[] = []
   const report = (node: ts.Node, message: string): void => {
     const line = source.getLineAndCharacterOfPosition(node.getStart()).line + 1

@@ -26,7 +26,7 @@ export const purity: Rule = {
 }
 
 function checkFile(tree: SourceTree, file: string): Problem[] {
-  const source = ts.createSourceFile(file, tree.read(file), ts.ScriptTarget.ES2024, true)
+  const source = ts.createSourceFile(file, tree.read(file), ts.ScriptTarget.ES2025, true)
   const problems: Problem[] = []
   const visit = (node: ts.Node): void => {
     const found = ambientUse(node)

@@ -47,7 +47,7 @@ function switchesIn(tree: SourceTree, switches: ReadonlySet<string>): (file: str
   return (file) => {
     const text = tree.read(file)
     if (![...switches].some((name) => text.includes(name))) return []
-    const source = ts.createSourceFile(file, text, ts.ScriptTarget.ES2024, true)
+    const source = ts.createSourceFile(file, text, ts.ScriptTarget.ES2025, true)
     const problems: Problem[] = []
     const visit = (node: ts.Node): void => {
       const isName = ts.isIdentifier(node) || ts.isStringLiteralLike(node)

@@ -16,7 +16,7 @@ export const testHygiene: Rule = {
 }
 
 function checkFile(tree: SourceTree, file: string): Problem[] {
-  const source = ts.createSourceFile(file, tree.read(file), ts.ScriptTarget.ES2024, true)
+  const source = ts.createSourceFile(file, tree.read(file), ts.ScriptTarget.ES2025, true)
   const problems: Problem[] = []
   let expects = false
   const report = (node: ts.Node, message: string): void => {

@@ -57,7 +57,7 @@ function programOf(files: readonly string[]): ts.Program {
   const options: ts.CompilerOptions = {
     module: ts.ModuleKind.NodeNext,
     customConditions: ['nodosum-source'],
-    lib: ['lib.es2024.d.ts'],
+    lib: ['lib.es2025.d.ts'],
     types: [],
   }
   const host = ts.createCompilerHost(options)

@@ -264,7 +264,7 @@ class CborDecoder {
       case simple.undefined:
         return undefined
       case simple.half:
-        return halfFloat(this.#argument(head))
+        return this.#number(2).getFloat16(0)
       case simple.single:
         return this.#number(4).getFloat32(0)
       case simple.double:
@@ -348,15 +348,6 @@ function bytesEqualText(bytes: Uint8Array, start: number, text: string): boolean
     if (bytes[start + at] !== text.charCodeAt(at)) return false
   }
   return true
-}
-
-/** Decodes a 16-bit float: 1 sign bit, 5 exponent bits, 10 fraction bits. Node 22 has no `getFloat16`. */
-function halfFloat(bits: number): number {
-  const sign = bits >> 15 === 0 ? 1 : -1
-  const exponent = (bits >> 10) & 31
-  const fraction = bits & 1_023
-  if (exponent === 31) return fraction === 0 ? sign * Number.POSITIVE_INFINITY : Number.NaN
-  return sign * (exponent === 0 ? fraction * 2 ** -24 : (1_024 + fraction) * 2 ** (exponent - 25))
 }
 
 function invalid(problem: string, details: { limit?: number } = {}): NodosumError {
