@@ -40,7 +40,7 @@
     - npx nodosum dev --postgres -n … app.mts
     - curl localhost:3000/acme/…
 - test: docs/test/guides.test.ts
-  commands: [npm install express express-session …, npm install keyv@5 …]
+  commands: [npm install express express-session …, npm install keyv …]
 - test: docs/test/job-recipes.test.ts
   commands:
     - npx nodosum dev --postgres -n 1 main.mts

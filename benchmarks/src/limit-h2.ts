@@ -1,6 +1,6 @@
 /** The upper bound for HTTP/2 in Node.js: one stream with manually framed messages. */
 import { once } from 'node:events'
-import { connect, createSecureServer } from 'node:http2'
+import { connect, createSecureServer, type ServerHttp2Stream } from 'node:http2'
 import type { AddressInfo } from 'node:net'
 import { answerRequests, requesterOf } from './bare-requests.ts'
 import { tlsOptionsOf } from './credentials.ts'
@@ -20,7 +20,7 @@ export const limitH2: Subject = {
         const options = await tlsOptionsOf(directory, 'receiver')
         const server = createSecureServer({ ...options, settings })
         server.on('session', (session) => session.setLocalWindowSize(connectionWindowBytes))
-        server.on('stream', (stream) => {
+        server.on('stream', (stream: ServerHttp2Stream) => {
           stream.respond({ ':status': 200 })
           onLane(laneOf(stream))
         })

@@ -293,19 +293,20 @@ describe('the Redis recipe', () => {
   it('deletes only expired values, and survives the loss of its connections', async () => {
     const { pool, url } = await postgres()
     const use = `
-      await cache.set('stale'.repeat(100), 'a\\0b', -1)
+      await cache.set('stale'.repeat(100), 'a\\0b', 1)
       await cache.set('lasting', { expires: 1 })
-      await cache.set('read', 1, -1)
+      await cache.set('read', 1, 1)
+      for (const set = Date.now(); Date.now() <= set + 1; );
       console.log('expired:', await cache.has('read'), await cache.get('read'))
       pool.once('error', () => console.log('pool error'))
       pool.once('error', () => setInterval(() => cache.get('lasting').then(console.log, () => {}), 100))
       await node.schedules.trigger('prune-cache')`
     const { printed } = start(values + use, { DATABASE_URL: url(), PGAPPNAME: 'cache' }, docs)
-    await expect.poll(printed, startUp).toContain('expired: true undefined')
+    await expect.poll(printed, startUp).toContain('expired: false undefined')
     expect(printed()).toContain('{ cents: 450 }')
     await expect
       .poll(async () => (await pool.query('SELECT key FROM keyv ORDER BY key')).rows, startUp)
-      .toEqual([{ key: 'keyv:lasting' }, { key: 'keyv:price:tea' }])
+      .toEqual([{ key: 'lasting' }, { key: 'price:tea' }])
     // The pool emits an error only for an idle connection, and all may be busy.
     const disconnect = async (): Promise<string> => {
       await pool.query(

@@ -38,7 +38,7 @@ const shrinkMs = 20_000
 const parametersOf = (seed: number) => ({
   seed: hash('sha256', String(seed), 'buffer').readInt32BE(),
   numRuns: 1,
-  unbiased: true,
+  plugins: [fc.unbiased()],
 })
 
 export async function checkSeeds({ store, seeds, shrink }: Settings): Promise<Outcome> {
@@ -50,7 +50,7 @@ export async function checkSeeds({ store, seeds, shrink }: Settings): Promise<Ou
   let next = seeds.first
   const checkRest = async (): Promise<void> => {
     for (let seed = next++; seed <= seeds.last; seed = next++) {
-      const plan = fc.sample(plans, parametersOf(seed))[0] as Plan
+      const plan = (await fc.sample(plans, parametersOf(seed)))[0] as Plan
       const verdict = await run(plan, seed)
       for (const name of casesIn(verdict.history)) reached[name] = (reached[name] ?? 0) + 1
       for (const rule of new Set(verdict.violations.map((one) => one.rule))) {
@@ -80,7 +80,8 @@ async function shrinkFailure(failure: Failure, run: Run): Promise<void> {
     Object.assign(failure, { plan, verdict })
     return false
   }
-  await fc.check(fc.asyncProperty(plans, holds), parametersOf(seed))
+  // The default plugin would throw the failure that is already known.
+  await fc.assert(fc.property(plans, holds), { ...parametersOf(seed), noDefaultPlugins: true })
 }
 
 function formatFailure({ rule, seeds, plan, verdict }: Failure): string {

@@ -35,7 +35,7 @@ describe('ViewTracker', () => {
     expect(beliefs.wrong).toBe(1)
   })
 
-  it('keeps its incremental count equal to a full recount', () => {
+  it('keeps its incremental count equal to a full recount', async () => {
     const host = fc.constantFrom(...hosts)
     const boot = fc.integer({ min: 1, max: 3 })
     const event = fc.oneof(
@@ -49,7 +49,7 @@ describe('ViewTracker', () => {
         boot,
       }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(event, { maxLength: 60 }), (events) => {
         const beliefs = new ViewTracker(hosts.length)
         const running = new Map(hosts.map((name) => [name, 1]))

@@ -1,4 +1,4 @@
-import { constants, type NodeGCPerformanceDetail, PerformanceObserver } from 'node:perf_hooks'
+import { constants, PerformanceObserver } from 'node:perf_hooks'
 import { setTimeout as pause } from 'node:timers/promises'
 
 /** The observer is notified asynchronously. */
@@ -12,7 +12,7 @@ export async function majorCollections(work: () => Promise<void>): Promise<numbe
   let majors = 0
   const observer = new PerformanceObserver((list) => {
     for (const entry of list.getEntries()) {
-      const { detail } = entry as unknown as { detail: NodeGCPerformanceDetail }
+      const { detail } = entry as unknown as { detail: { kind: number } }
       if (detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR) majors += 1
     }
   })

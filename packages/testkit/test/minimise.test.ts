@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest'
 import { minimise } from '../src/index.ts'
 
 describe('minimise', () => {
-  it('returns exactly the items that cause the failure, in order', () => {
-    fc.assert(
+  it('returns exactly the items that cause the failure, in order', async () => {
+    await fc.assert(
       fc.property(
         fc.uniqueArray(fc.nat(60), { maxLength: 5 }),
         fc.integer({ min: 1, max: 60 }),

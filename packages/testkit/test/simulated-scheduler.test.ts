@@ -46,8 +46,8 @@ describe('simulated time', () => {
     expect(ran).toEqual([])
   })
 
-  it('fires timers in time order, with ties in creation order', () => {
-    fc.assert(
+  it('fires timers in time order, with ties in creation order', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(50), { maxLength: 200 }), (delays) => {
         const scheduler = simulatedScheduler()
         const fired: { delay: number; order: number; atMs: number }[] = []

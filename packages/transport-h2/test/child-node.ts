@@ -22,6 +22,6 @@ const { address } = await transport.listen((connection) => {
   }
 })
 process.on('message', () => {
-  void transport.close().then(() => process.disconnect())
+  void transport.close().then(() => process.disconnect?.())
 })
 process.send?.({ port: address.port })

@@ -24,6 +24,6 @@ await node.transport.listen((connection) => {
   }
 })
 process.on('message', () => {
-  void node.close().then(() => process.disconnect())
+  void node.close().then(() => process.disconnect?.())
 })
 process.send?.({ port: node.address.port })

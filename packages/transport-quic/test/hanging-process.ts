@@ -11,7 +11,7 @@ const node = await startNode({
 
 process.on('message', (order: { readonly standStillMs?: number; readonly close?: true }) => {
   if (order.close === true) {
-    void node.close().then(() => process.disconnect())
+    void node.close().then(() => process.disconnect?.())
     return
   }
   const end = performance.now() + (order.standStillMs ?? 0)

@@ -188,9 +188,9 @@ export function compileErrors(root: string, snippets: readonly Snippet[]): Probl
         '@sentry/node': [join(root, 'tests/node_modules/@sentry/node/build/types/index.d.ts')],
         '@nestjs/*': [join(root, 'packages/nodosum/node_modules/@nestjs/*/index.d.ts')],
         '@keyv/postgres': [
-          realpathSync(join(root, 'docs/node_modules/@keyv/postgres/dist/index.d.ts')),
+          realpathSync(join(root, 'docs/node_modules/@keyv/postgres/dist/index.d.mts')),
         ],
-        keyv: [realpathSync(join(root, 'docs/node_modules/keyv/dist/index.d.ts'))],
+        keyv: [realpathSync(join(root, 'docs/node_modules/keyv/dist/index.d.mts'))],
         'connect-pg-simple': [
           realpathSync(join(root, 'docs/node_modules/@types/connect-pg-simple/index.d.ts')),
         ],

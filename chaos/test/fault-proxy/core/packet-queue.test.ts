@@ -14,8 +14,8 @@ const packet = (
 })
 
 describe('PacketQueue', () => {
-  it('returns datagrams by due time, then by insertion order', () => {
-    fc.assert(
+  it('returns datagrams by due time, then by insertion order', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 20 }), { maxLength: 200 }), (times) => {
         const queue = new PacketQueue<null>({ packetsMax: 1_000, bytesMax: 1_000 })
         for (const [arrival, atMs] of times.entries()) queue.offer(packet(atMs, arrival))

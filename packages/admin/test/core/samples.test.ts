@@ -16,9 +16,9 @@ describe('samples', () => {
     expect(ring.at(2_000 - retainedS)).toBeUndefined()
   })
 
-  it('survive packing and unpacking', () => {
+  it('survive packing and unpacking', async () => {
     const row = fc.array(fc.float({ noNaN: true }), { minLength: 3, maxLength: 3 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.option(row), { maxLength: 50 }), fc.nat(40), (rows, after) => {
         const ring = new SampleRing(3)
         const expected: [number, number[]][] = []
@@ -57,7 +57,7 @@ describe('a merge patch', () => {
     return result
   }
 
-  it('turns the earlier state into the later one', () => {
+  it('turns the earlier state into the later one', async () => {
     const value = fc.letrec((tie) => ({
       table: fc.dictionary(fc.constantFrom('a', 'b', 'c'), tie('any'), { noNullPrototype: true }),
       any: fc.oneof(
@@ -67,7 +67,7 @@ describe('a merge patch', () => {
         tie('table'),
       ),
     })).table
-    fc.assert(
+    await fc.assert(
       fc.property(value, value, (before, after) => {
         const patch = mergePatch(before, after)
         expect(patch === undefined ? before : apply(before, patch)).toEqual(after)

@@ -100,7 +100,7 @@ describe('a discovery function', () => {
   it('yields only dialable addresses and a bounded detail, whatever it returns', async () => {
     const entry = fc.oneof(fc.anything(), fc.string(), fc.ipV4(), fc.ipV6(), fc.webUrl())
     const answer = fc.oneof(fc.anything(), fc.array(entry, { maxLength: 12 }))
-    const property = fc.asyncProperty(answer, async (value) => {
+    const property = fc.property(answer, async (value) => {
       const { addresses, detail } = await found(() => value, { addressesMax: 8 })
       expect(addresses.length).toBeLessThanOrEqual(8)
       for (const { host, port } of addresses) {

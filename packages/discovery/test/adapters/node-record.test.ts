@@ -48,7 +48,7 @@ describe('a record', () => {
     expect(parseRecord(JSON.stringify({ ...json, ...change }))).toBeUndefined()
   })
 
-  it('is parsed completely or not at all, and the parser never throws', () => {
+  it('is parsed completely or not at all, and the parser never throws', async () => {
     const value = fc.oneof(fc.anything(), fc.constantFrom(...Object.values(json)))
     const changed = fc.dictionary(fc.constantFrom(...Object.keys(json)), value)
     const text = fc.oneof(
@@ -57,7 +57,7 @@ describe('a record', () => {
       changed.map((change) => JSON.stringify({ ...json, ...change }, (_, one) => printable(one))),
       fc.nat(recordText(record).length).map((length) => recordText(record).slice(0, length)),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(text, (given) => {
         const found = parseRecord(given)
         if (found === undefined) return

@@ -86,7 +86,7 @@ describe('a seed', () => {
     }
   })
 
-  it('round-trips its host and port', () => {
+  it('round-trips its host and port', async () => {
     const host = fc.oneof(fc.ipV4(), fc.ipV6(), fc.domain())
     const port = fc.integer({ min: 1, max: 65_535 })
     const listenOnly = /^(?:[0:]*:ffff:)?[0:.]+$/i
@@ -96,7 +96,7 @@ describe('a seed', () => {
       expect(parse(`${bracketed}:${number}`)).toMatchObject({ host: name, port: number })
       expect(parse(name)).toMatchObject({ host: name, port: 6_969 })
     })
-    fc.assert(property, { numRuns: 300 })
+    await fc.assert(property, { numRuns: 300 })
   })
 
   it('is either valid or rejected with a code and a bounded message, for any string', async () => {
@@ -105,7 +105,7 @@ describe('a seed', () => {
       fc.string({ maxLength: 2_000 }),
       fc.array(part, { maxLength: 8 }).map((parts) => parts.join('')),
     )
-    const property = fc.asyncProperty(text, async (given) => {
+    const property = fc.property(text, async (given) => {
       let seed: ReturnType<typeof parse>
       try {
         seed = parse(given)

@@ -25,8 +25,8 @@ describe('fullJitter', () => {
     expect(Math.abs(sumMs / 10_000 - 500)).toBeLessThan(20)
   })
 
-  it('never waits longer than the bound', () => {
-    fc.assert(
+  it('never waits longer than the bound', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 10_000 }),
         fc.nat({ max: 100_000 }),

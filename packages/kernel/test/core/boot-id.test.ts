@@ -4,8 +4,8 @@ import { bootIdFromBytes, bootIdToBytes, isBootId } from '../../src/core/boot-id
 import { newBootId, seededRandom } from '../../src/index.ts'
 
 describe('boot ids', () => {
-  it('round-trip through bytes', () => {
-    fc.assert(
+  it('round-trip through bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 16, maxLength: 16 }), (bytes) => {
         const id = bootIdFromBytes(bytes)
         expect(isBootId(id)).toBe(true)

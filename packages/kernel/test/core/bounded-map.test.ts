@@ -45,8 +45,8 @@ function apply(map: BoundedMap<number, string>, model: Map<number, string>, step
 }
 
 describe('BoundedMap', () => {
-  it('behaves like a bounded Map under random operations', () => {
-    fc.assert(
+  it('behaves like a bounded Map under random operations', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 10 }), fc.array(steps), (max, script) => {
         const map = new BoundedMap<number, string>(max)
         const model = new Map<number, string>()

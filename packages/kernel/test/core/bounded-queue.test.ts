@@ -32,8 +32,8 @@ function apply(queue: BoundedQueue<number>, model: number[], step: Step): void {
 }
 
 describe('BoundedQueue', () => {
-  it('behaves like a bounded array under random operations', () => {
-    fc.assert(
+  it('behaves like a bounded array under random operations', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 100 }),
         fc.array(steps, { maxLength: 400, size: 'max' }),

@@ -46,8 +46,8 @@ function read(reader: ByteReader, field: Field): unknown {
 }
 
 describe('ByteWriter and ByteReader', () => {
-  it('read back what was written, at any start size and position', () => {
-    fc.assert(
+  it('read back what was written, at any start size and position', async () => {
+    await fc.assert(
       fc.property(fc.array(fields), fc.nat({ max: 50 }), (message, margin) => {
         const writer = new ByteWriter({ initialBytes: margin })
         for (const field of message) write(writer, field)
@@ -65,8 +65,8 @@ describe('ByteWriter and ByteReader', () => {
     )
   })
 
-  it('fails and then returns zeros when a message is truncated anywhere', () => {
-    fc.assert(
+  it('fails and then returns zeros when a message is truncated anywhere', async () => {
+    await fc.assert(
       fc.property(fc.array(fields, { minLength: 1 }), fc.nat(), (message, cut) => {
         const writer = new ByteWriter()
         for (const field of message) write(writer, field)
@@ -85,7 +85,7 @@ describe('ByteWriter and ByteReader', () => {
     )
   })
 
-  it('reads arbitrary bytes without throwing or going out of bounds', () => {
+  it('reads arbitrary bytes without throwing or going out of bounds', async () => {
     const reads = fc.array(
       fc.oneof(
         fc.constantFrom<keyof ByteReader>('u8', 'u16', 'u32', 'f64', 'varint', 'rest', 'fail'),
@@ -95,7 +95,7 @@ describe('ByteWriter and ByteReader', () => {
         ),
       ),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array(), fc.nat(), reads, (bytes, start, script) => {
         const offset = start % (bytes.length + 1)
         const reader = new ByteReader(bytes, offset)
@@ -125,8 +125,8 @@ describe('ByteWriter and ByteReader', () => {
 })
 
 describe('varints', () => {
-  it('have the length that varintLength returns, and round-trip', () => {
-    fc.assert(
+  it('have the length that varintLength returns, and round-trip', async () => {
+    await fc.assert(
       fc.property(varints, fc.nat({ max: 5 }), (value, offset) => {
         const target = new Uint8Array(offset + 8)
         const end = writeVarint(target, offset, value)
@@ -140,11 +140,11 @@ describe('varints', () => {
     )
   })
 
-  it('have exactly one accepted encoding per value', () => {
+  it('have exactly one accepted encoding per value', async () => {
     const groups = fc.array(fc.oneof(fc.nat({ max: 255 }), fc.constantFrom(0, 0x7f, 0x80, 0xff)), {
       maxLength: 12,
     })
-    fc.assert(
+    await fc.assert(
       fc.property(groups, (raw) => {
         const bytes = Uint8Array.from(raw)
         const reader = new ByteReader(bytes)
@@ -314,8 +314,8 @@ describe('ByteWriter', () => {
 })
 
 describe('UTF-8', () => {
-  it('round-trips every text, a byte order mark included', () => {
-    fc.assert(
+  it('round-trips every text, a byte order mark included', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 100 }), (text) => {
         expect(utf8Decode(utf8Encode(text))).toBe(text)
       }),
@@ -323,14 +323,14 @@ describe('UTF-8', () => {
     expect(utf8Decode(utf8Encode('\ufeffx'))).toBe('\ufeffx')
   })
 
-  it('agrees with the runtime about which bytes are valid', () => {
+  it('agrees with the runtime about which bytes are valid', async () => {
     const bytes = fc.oneof(
       fc.uint8Array({ maxLength: 80 }),
       fc
         .array(fc.constantFrom(0x41, 0x80, 0xbf, 0xc2, 0xe2, 0x82, 0xac, 0xf0, 0x9f))
         .map((raw) => Uint8Array.from(raw)),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, (raw) => {
         let expected: string | undefined
         try {
@@ -342,8 +342,8 @@ describe('UTF-8', () => {
     )
   })
 
-  it('writes a text with lone surrogates as the runtime encodes it', () => {
-    fc.assert(
+  it('writes a text with lone surrogates as the runtime encodes it', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.constantFrom('a', 'é', '€', '😀', '\ud800', '\udc00', '\ue000')),
         (parts) => {

@@ -30,8 +30,8 @@ function messageOf(run: () => unknown): string {
 }
 
 describe('names', () => {
-  it('accepts any name of allowed characters and returns it unchanged', () => {
-    fc.assert(
+  it('accepts any name of allowed characters and returns it unchanged', async () => {
+    await fc.assert(
       fc.property(names, (name) => {
         for (const isName of guards) expect(isName(name)).toBe(true)
         for (const parse of parsers) expect(parse(name)).toBe(name)
@@ -39,8 +39,8 @@ describe('names', () => {
     )
   })
 
-  it('parses exactly what its guard accepts, whatever the value', () => {
-    fc.assert(
+  it('parses exactly what its guard accepts, whatever the value', async () => {
+    await fc.assert(
       fc.property(fc.anything(), (value) => {
         for (const [index, isName] of guards.entries()) {
           const parse = parsers[index] as (value: unknown) => string

@@ -98,9 +98,9 @@ describe('what is made of random words', () => {
     expect(constant(0xffff_ffff).float()).toBe(1 - 2 ** -53)
   })
 
-  it('integers stay within any bounds', () => {
+  it('integers stay within any bounds', async () => {
     const bound = fc.integer({ min: -(2 ** 52) + 1, max: 2 ** 52 - 1 })
-    fc.assert(
+    await fc.assert(
       fc.property(bound, bound, fc.string(), (one, other, seed) => {
         const [min, max] = [Math.min(one, other), Math.max(one, other)]
         const value = seededRandom(seed).integer(min, max)
@@ -166,8 +166,8 @@ describe('what is made of random words', () => {
     expect(new Set(Array.from({ length: 100 }, () => random.pick(['a', 'b', 'c']))).size).toBe(3)
   })
 
-  it('shuffles in place without losing anything', () => {
-    fc.assert(
+  it('shuffles in place without losing anything', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer()), fc.integer(), (items, seed) => {
         const shuffled = [...items]
         expect(seededRandom(seed).shuffle(shuffled)).toBe(shuffled)

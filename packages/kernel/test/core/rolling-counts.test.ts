@@ -3,12 +3,12 @@ import { describe, expect, it } from 'vitest'
 import { RollingCounts } from '../../src/core/rolling-counts.ts'
 
 describe('rolling counts', () => {
-  it('count the events within the window, at slot granularity', () => {
+  it('count the events within the window, at slot granularity', async () => {
     const steps = fc.array(
       fc.record({ afterMs: fc.integer({ min: 0, max: 4_000 }), first: fc.boolean() }),
       { maxLength: 200 },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (all) => {
         const counts = new RollingCounts(10_000, 10)
         const seen: { atMs: number; first: boolean }[] = []

@@ -11,12 +11,12 @@ describe('TokenBucket', () => {
     expect(bucket.tryTake(1_100)).toBe(false)
   })
 
-  it('never lets more through than burst and rate allow, over any time', () => {
+  it('never lets more through than burst and rate allow, over any time', async () => {
     const calls = fc.array(
       fc.record({ afterMs: fc.nat({ max: 500 }), count: fc.integer({ min: 1, max: 5 }) }),
     )
     const rates = fc.integer({ min: 1, max: 1_000 })
-    fc.assert(
+    await fc.assert(
       fc.property(rates, fc.integer({ min: 1, max: 50 }), calls, (ratePerSecond, burst, script) => {
         const bucket = new TokenBucket({ ratePerSecond, burst, nowMs: 0 })
         let nowMs = 0
@@ -30,10 +30,10 @@ describe('TokenBucket', () => {
     )
   })
 
-  it('has the tokens exactly after the reported delay', () => {
+  it('has the tokens exactly after the reported delay', async () => {
     const rates = fc.integer({ min: 1, max: 5_000 })
     const bursts = fc.integer({ min: 1, max: 100 })
-    fc.assert(
+    await fc.assert(
       fc.property(rates, bursts, fc.nat({ max: 100 }), (ratePerSecond, burst, spent) => {
         const options = { ratePerSecond, burst, nowMs: 5_000 }
         const bucket = new TokenBucket(options)

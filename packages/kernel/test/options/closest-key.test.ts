@@ -29,8 +29,8 @@ describe('closestKey', () => {
     expect(closestKey('port', ['portMax', 'post', 'ports'])).toMatch(/^(post|ports)$/)
   })
 
-  it('finds an exact match at any position', () => {
-    fc.assert(
+  it('finds an exact match at any position', async () => {
+    await fc.assert(
       fc.property(fc.uniqueArray(fc.stringMatching(/^[a-z]{1,20}$/), { minLength: 1 }), (keys) => {
         for (const key of keys) expect(closestKey(key, keys)).toBe(key)
       }),

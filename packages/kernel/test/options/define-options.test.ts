@@ -96,10 +96,10 @@ describe('parsing options', () => {
     expect(problemsOf(() => table.parse(value))).toEqual([problem])
   })
 
-  it('returns frozen options or throws one coded error for any input', () => {
+  it('returns frozen options or throws one coded error for any input', async () => {
     const keys = fc.constantFrom(...Object.keys(defaults), 'other', '__proto__', 'toString')
     const inputs = fc.oneof(fc.anything(), fc.dictionary(keys, fc.anything()))
-    fc.assert(
+    await fc.assert(
       fc.property(inputs, (input) => {
         try {
           expect(Object.isFrozen(table.parse(input))).toBe(true)

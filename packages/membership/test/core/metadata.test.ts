@@ -21,9 +21,9 @@ function history(
 }
 
 describe('metadata', () => {
-  it('converges whatever runs arrive in whatever order', () => {
+  it('converges whatever runs arrive in whatever order', async () => {
     const arrivals = fc.array(fc.tuple(fc.nat(), fc.nat()), { maxLength: 30 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change, { maxLength: 20 }), arrivals, (changes, order) => {
         const states = history(changes as never)
         const last = states.at(-1) as Metadata

@@ -35,8 +35,8 @@ const status: fc.Arbitrary<MemberStatus> = fc.record({
 })
 
 describe('updates about one node', () => {
-  it('are ordered consistently', () => {
-    fc.assert(
+  it('are ordered consistently', async () => {
+    await fc.assert(
       fc.property(status, status, status, (a, b, c) => {
         expect(overrides(a, a)).toBe(false)
         expect(overrides(a, b) && overrides(b, a)).toBe(false)
@@ -110,13 +110,13 @@ describe('the member table', () => {
     expect(idsOf(members.failed)).toEqual([])
   })
 
-  it('has a digest, ring and lists that depend only on its contents', () => {
+  it('has a digest, ring and lists that depend only on its contents', async () => {
     const step = fc.record({
       id: fc.nat(12),
       state: fc.constantFrom<MemberState>('alive', 'suspect', 'failed', 'left', 'draining'),
       counter: fc.nat(5),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const members = table(20)
         for (const { id, state, counter } of steps) {
@@ -252,9 +252,9 @@ describe('suspicion', () => {
 })
 
 describe('timers', () => {
-  it('fire once each in deadline order, however they were rescheduled', () => {
+  it('fire once each in deadline order, however they were rescheduled', async () => {
     const move = fc.record({ timer: fc.nat(9), atMs: fc.option(fc.nat(100)) })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(move, { maxLength: 80 }), fc.nat(100), (moves, nowMs) => {
         const timers = new Timers()
         const fired: number[] = []

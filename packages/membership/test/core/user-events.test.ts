@@ -22,8 +22,8 @@ function handed(events: UserEvents): number[] {
 }
 
 describe('user events', () => {
-  it('are delivered once and in order, whatever their arrival order', () => {
-    fc.assert(
+  it('are delivered once and in order, whatever their arrival order', async () => {
+    await fc.assert(
       fc.property(
         fc.shuffledSubarray(
           Array.from({ length: 20 }, (_, at) => at + 1),

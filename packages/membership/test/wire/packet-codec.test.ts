@@ -181,8 +181,8 @@ const packet: fc.Arbitrary<Packet> = fc.record({
 })
 
 describe('a membership packet', () => {
-  it('round-trips', () => {
-    fc.assert(
+  it('round-trips', async () => {
+    await fc.assert(
       fc.property(packet, (given) => {
         const { bytes, taken } = build(given)
         const updates = given.updates.slice(0, taken)
@@ -192,8 +192,8 @@ describe('a membership packet', () => {
     )
   })
 
-  it('has a canonical encoding', () => {
-    fc.assert(
+  it('has a canonical encoding', async () => {
+    await fc.assert(
       fc.property(packet, fc.nat(), fc.nat(255), (given, at, byte) => {
         const { bytes } = build(given)
         bytes[at % bytes.length] = byte
@@ -215,8 +215,8 @@ describe('a membership packet', () => {
       name: 'e',
       payload: new Uint8Array(0),
     },
-  ])('rejects state bits in an update without a state: $kind', (given) => {
-    const [start] = fc.sample(header, 1) as [PacketHeader]
+  ])('rejects state bits in an update without a state: $kind', async (given) => {
+    const [start] = (await fc.sample(header, { numRuns: 1 })) as [PacketHeader]
     const body = { kind: 'gossip' } as const
     const { bytes } = build({ header: start, body, updates: [given] })
     const tagAt = bytes.length - encodeUpdate(given).length
@@ -228,8 +228,8 @@ describe('a membership packet', () => {
     }
   })
 
-  it('stays within its size limit and reports an update that does not fit', () => {
-    fc.assert(
+  it('stays within its size limit and reports an update that does not fit', async () => {
+    await fc.assert(
       fc.property(header, fc.array(record, { minLength: 60, maxLength: 80 }), (start, records) => {
         const given = { header: start, body: { kind: 'gossip' } as const, updates: records }
         const { bytes, taken } = build(given)
@@ -240,8 +240,8 @@ describe('a membership packet', () => {
     )
   })
 
-  it('never throws on arbitrary bytes, and reports the problem', () => {
-    fc.assert(
+  it('never throws on arbitrary bytes, and reports the problem', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 1_200 }), (bytes) => {
         bytes[0] = 1
         const decoded = decodePacket(bytes, supported)
@@ -254,8 +254,8 @@ describe('a membership packet', () => {
     )
   })
 
-  it('never throws for a valid packet that was cut, extended or changed', () => {
-    fc.assert(
+  it('never throws for a valid packet that was cut, extended or changed', async () => {
+    await fc.assert(
       fc.property(
         packet,
         fc.nat(),

@@ -13,9 +13,9 @@ it('keeps copying after the first copy of the process was empty', async () => {
   expect(copies.map((copy) => copy.bytes)).toEqual(Array(40).fill(bytes))
 })
 
-it('keeps the bytes of every copy until its release, in whatever order others are released', () => {
+it('keeps the bytes of every copy until its release, in whatever order others are released', async () => {
   const step = fc.record({ length: fc.nat(2_000), release: fc.array(fc.nat(), { maxLength: 2 }) })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 200, maxLength: 250 }), (steps) => {
       const held: [PooledCopy, Buffer][] = []
       const release = (index: number): void => {

@@ -8,8 +8,8 @@ const nodes = fc.uniqueArray(fc.stringMatching(/^[a-z0-9-]{1,12}$/), {
 })
 
 describe('the owner of a key', () => {
-  it('does not depend on the order of the candidates', () => {
-    fc.assert(
+  it('does not depend on the order of the candidates', async () => {
+    await fc.assert(
       fc.property(fc.string(), nodes, (key, candidates) => {
         const owner = rendezvousOwner(key, candidates)
         expect(candidates).toContain(owner)
@@ -18,8 +18,8 @@ describe('the owner of a key', () => {
     )
   })
 
-  it('changes only for keys of a node that leaves', () => {
-    fc.assert(
+  it('changes only for keys of a node that leaves', async () => {
+    await fc.assert(
       fc.property(fc.string(), nodes, fc.nat(), (key, candidates, index) => {
         const owner = rendezvousOwner(key, candidates)
         const leaving = candidates[index % candidates.length]

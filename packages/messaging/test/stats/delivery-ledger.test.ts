@@ -12,8 +12,8 @@ const step = fc.oneof(
 const error = new NodosumError('ERR_NODOSUM_CONNECTION_LOST', 'cut')
 
 describe('LaneLedger', () => {
-  it('settles every message once, whatever the peer sends', () => {
-    fc.assert(
+  it('settles every message once, whatever the peer sends', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
         const counters = newDeliveryCounters()
         const ledger = new LaneLedger(counters, 2)

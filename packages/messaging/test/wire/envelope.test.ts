@@ -31,7 +31,7 @@ const name = fc.string({ minLength: 1, maxLength: 20, unit: fc.constantFrom(...'
 const tags = fc.dictionary(name, text, { minKeys: 1, maxKeys: 16 })
 
 describe('a header block', () => {
-  it('survives a round trip', () => {
+  it('survives a round trip', async () => {
     const envelopes = fc.record({
       key: fc.option(text),
       attempt: fc.integer({ min: 1, max: 100 }),
@@ -41,7 +41,7 @@ describe('a header block', () => {
       storedId: fc.option(name),
       idempotencyKey: fc.option(name),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(envelopes, (envelope) => {
         // A group is encoded only with a key, and `redelivered` only for a retry.
         const expected = {
@@ -121,8 +121,8 @@ describe('a header block', () => {
     expect(Object.getPrototypeOf(headers)).toBe(null)
   })
 
-  it('never throws on random input', () => {
-    fc.assert(
+  it('never throws on random input', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {
         expect(() => decodeHeaders(new ByteReader(bytes))).not.toThrow()
       }),
@@ -131,12 +131,12 @@ describe('a header block', () => {
   })
 })
 
-it('decodes the headers of a lane alike whether or not they repeat', () => {
+it('decodes the headers of a lane alike whether or not they repeat', async () => {
   const calls = fc.record({
     method: fc.constantFrom('get', 'gets', 'put'),
     key: fc.constantFrom(null, null, 'tea'),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(calls, { maxLength: 30 }), (all) => {
       const decoder = new HeaderDecoder()
       for (const call of all) {

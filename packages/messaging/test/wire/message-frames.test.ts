@@ -27,8 +27,8 @@ describe('failures', () => {
   })
 })
 
-it('never make the decoder throw on random input', () => {
-  fc.assert(
+it('never make the decoder throw on random input', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {
       const decoded = decodeFailure(new ByteReader(bytes))
       expect(decoded === null || typeof decoded.code === 'string').toBe(true)

@@ -35,7 +35,7 @@ describe('an access table', () => {
     expect(deciding('closed', 'send', null, worker)).toEqual(refused(2))
   })
 
-  it('allows the union of its rules, in any order', () => {
+  it('allows the union of its rules, in any order', async () => {
     const names = fc.constantFrom('a', 'b')
     const callers = fc.constantFrom('web-1', 'worker-1', 'w*', `${shop}web*`, '*')
     const rule = fc.record<AccessRule>({
@@ -50,7 +50,7 @@ describe('an access table', () => {
       verb: fc.constantFrom(...accessVerbs),
       caller: fc.constantFrom(web, worker),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(rule, { minLength: 1 }), question, (rules, asked) => {
         const its = rules.filter(({ application }) => application === asked.application)
         const alone = its.some((one) => new AccessTable([one]).decide(asked).isAllowed)

@@ -149,13 +149,13 @@ describe('parsing', () => {
     expect(typeof found.isAuthority).toBe('boolean')
   }
 
-  it('never throws on a certificate with changed, removed or inserted bytes', () => {
+  it('never throws on a certificate with changed, removed or inserted bytes', async () => {
     const edit = fc.record({
       at: fc.nat(),
       remove: fc.nat({ max: 4 }),
       put: fc.uint8Array({ maxLength: 4 }),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom('good', 'ca'),
         fc.array(edit, { minLength: 1, maxLength: 4 }),
@@ -171,9 +171,9 @@ describe('parsing', () => {
     )
   })
 
-  it('never throws on random bytes', () => {
+  it('never throws on random bytes', async () => {
     const start = fc.constantFrom<number[]>([], [0x30], [0x30, 0x10], [0x30, 0x82, 0, 0x80])
-    fc.assert(
+    await fc.assert(
       fc.property(start, fc.uint8Array({ maxLength: 300 }), (head, tail) => {
         expectTyped(readCertificateFields(Uint8Array.of(...head, ...tail)))
       }),

@@ -17,10 +17,10 @@ function element(tag: number, content: Uint8Array): Uint8Array {
 }
 
 describe('the reader', () => {
-  it('reads back a sequence of written elements', () => {
+  it('reads back a sequence of written elements', async () => {
     const tag = fc.constantFrom(0x02, 0x04, 0x30, 0xa3)
     const item = fc.tuple(tag, fc.uint8Array({ maxLength: 700 }))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(item, { maxLength: 5 }), (items) => {
         const reader = new DerReader(
           Uint8Array.from(items.flatMap(([tag, content]) => [...element(tag, content)])),
@@ -56,8 +56,8 @@ describe('the reader', () => {
     expect(reader.enter(0x30).failed).toBe(true)
   })
 
-  it('never throws, never reads out of bounds, and terminates', () => {
-    fc.assert(
+  it('never throws, never reads out of bounds, and terminates', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
         const reader = new DerReader(bytes)
         let read = 0
@@ -95,9 +95,9 @@ describe('an object id', () => {
     expect(readObjectId(bytesOf(hex))).toBeUndefined()
   })
 
-  it('re-encodes to exactly the bytes it was read from', () => {
+  it('re-encodes to exactly the bytes it was read from', async () => {
     const byte = fc.oneof(fc.constantFrom(0x80, 0x81, 0xff, 0), fc.integer({ min: 0, max: 255 }))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(byte, { minLength: 1, maxLength: 10 }), (bytes) => {
         const id = readObjectId(Uint8Array.from(bytes))
         if (id !== undefined) expect(encoded(id)).toEqual(bytes)

@@ -44,11 +44,11 @@ describe('a leaf', () => {
     })
   })
 
-  it('names a node only if it belongs to this cluster, in both match modes', () => {
+  it('names a node only if it belongs to this cluster, in both match modes', async () => {
     const part = fc.constantFrom('shop', 'bank', 'nodosum', 'shop-1', 'Shop', 'a.b')
     const path = fc.array(part, { minLength: 1, maxLength: 4 })
     const match = fc.constantFrom('node' as const, 'cluster' as const)
-    fc.assert(
+    await fc.assert(
       fc.property(path, match, (parts, match) => {
         const named = `spiffe://example.org/${parts.join('/')}`
         const name = checkLeaf({ ...fields, uris: [named] }, { ...policy, match })
@@ -97,8 +97,8 @@ describe('a leaf', () => {
 })
 
 describe('untrusted text in a message', () => {
-  it('is quoted, on one line, and bounded', () => {
-    fc.assert(
+  it('is quoted, on one line, and bounded', async () => {
+    await fc.assert(
       fc.property(fc.uint16Array({ maxLength: 400 }), (units) => {
         const words = quote(String.fromCharCode(...units))
         expect(words).toMatch(/^"[^\n\r]*"$/)

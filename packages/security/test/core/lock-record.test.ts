@@ -30,8 +30,8 @@ describe('a lock record', () => {
     expect(parseLockRecord(text)).toBeUndefined()
   })
 
-  it('never makes the parser throw', () => {
-    fc.assert(
+  it('never makes the parser throw', async () => {
+    await fc.assert(
       fc.property(fc.oneof(fc.string(), fc.json()), (text) => {
         const found = parseLockRecord(text)
         if (found !== undefined) expect(found.token).toMatch(/^[0-9a-f]{16}$/)

@@ -25,12 +25,12 @@ class ModelOf {
 }
 
 describe('the window', () => {
-  it('agrees with a plain set for any order, gaps and duplicates', () => {
+  it('agrees with a plain set for any order, gaps and duplicates', async () => {
     const near = fc.integer({ min: -1_100, max: 100 })
     const far = fc.integer({ min: 900, max: 3_000 })
     const step = fc.oneof({ weight: 8, arbitrary: near }, { weight: 1, arbitrary: far })
     const base = fc.constantFrom(0, 5, 1_024, 2 ** 32 - 500, 2 ** 40)
-    fc.assert(
+    await fc.assert(
       fc.property(base, fc.array(step, { maxLength: 300 }), (floor, steps) => {
         const model = new ModelOf(floor)
         const window = new ReplayWindow(floor)

@@ -18,8 +18,8 @@ const counters = fc.oneof(
 )
 
 describe('the header', () => {
-  it('carries a counter up to 2^53 - 1, even inside a larger buffer', () => {
-    fc.assert(
+  it('carries a counter up to 2^53 - 1, even inside a larger buffer', async () => {
+    await fc.assert(
       fc.property(counters, fc.nat(9), (counter, offset) => {
         const packet = new Uint8Array(headerBytes + offset + 5).subarray(offset)
         writeCounter(packet, counter)
@@ -29,8 +29,8 @@ describe('the header', () => {
     )
   })
 
-  it('carries a recipient next to the counter', () => {
-    fc.assert(
+  it('carries a recipient next to the counter', async () => {
+    await fc.assert(
       fc.property(counters, fc.nat(0xffff_ffff), (counter, recipient) => {
         const packet = new Uint8Array(headerBytes)
         writeCounter(packet, counter)
@@ -46,13 +46,13 @@ describe('the header', () => {
     expect(readCounter(packet)).toBeUndefined()
   })
 
-  it('gives different counters different nonces of 12 bytes', () => {
+  it('gives different counters different nonces of 12 bytes', async () => {
     const nonce = (counter: number): string => {
       const packet = new Uint8Array(headerBytes)
       writeCounter(packet, counter)
       return Buffer.from(nonceOf(packet)).toString('hex')
     }
-    fc.assert(
+    await fc.assert(
       fc.property(counters, counters, (left, right) => {
         expect(nonce(left).length).toBe(24)
         expect(nonce(left) === nonce(right)).toBe(left === right)
@@ -66,8 +66,8 @@ describe('the header', () => {
     for (const kind of kinds) expect(kind & 0xc0).toBe(0)
   })
 
-  it('formats bytes as hexadecimal with leading zeros', () => {
-    fc.assert(
+  it('formats bytes as hexadecimal with leading zeros', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 20 }), (bytes) => {
         expect(hexOf(bytes, 0, bytes.length)).toBe(Buffer.from(bytes).toString('hex'))
       }),

@@ -66,9 +66,9 @@ describe('the sender cache', () => {
     expect(memory.newWindow('a').highest).toBe(0)
   })
 
-  it('never accepts a packet twice within that limit, in any order of senders', () => {
+  it('never accepts a packet twice within that limit, in any order of senders', async () => {
     const packet = fc.record({ sender: fc.nat(20), counter: fc.integer({ min: 1, max: 6 }) })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(packet, { maxLength: 200 }), fc.nat(3), (packets, more) => {
         const memory = new SenderCache<string>(2 + more)
         const taken = new Set<string>()

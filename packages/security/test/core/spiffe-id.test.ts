@@ -6,8 +6,8 @@ const word = fc.stringMatching(/^[A-Za-z0-9_-]{1,20}$/)
 const domain = fc.stringMatching(/^[a-z0-9._-]{1,30}$/)
 
 describe('a SPIFFE id', () => {
-  it('of a node names its cluster and node', () => {
-    fc.assert(
+  it('of a node names its cluster and node', async () => {
+    await fc.assert(
       fc.property(domain, word, word, (trustDomain, cluster, nodeId) => {
         const id = parseSpiffeId(nodeUri(trustDomain, cluster, nodeId))
         expect(id?.trustDomain).toBe(trustDomain)
@@ -16,9 +16,9 @@ describe('a SPIFFE id', () => {
     )
   })
 
-  it('parses only into parts that reassemble to the same text', () => {
+  it('parses only into parts that reassemble to the same text', async () => {
     const part = fc.oneof(word, fc.constantFrom('.', '..', '', '%41', 'a b', ':', '@', '#', '?'))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(part, { maxLength: 6 }), fc.string({ maxLength: 5 }), (parts, tail) => {
         const uri = `spiffe://${parts.join('/')}${tail}`
         const id = parseSpiffeId(uri)

@@ -151,10 +151,10 @@ describe('rings of several nodes', () => {
     expect(one.digest()).toEqual(two.digest())
   })
 
-  it('converge for any changes and any merge order', () => {
+  it('converge for any changes and any merge order', async () => {
     const keys = Array.from({ length: 4 }, newKey)
     const [first] = keys as [GossipKey]
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer(), fc.nat(60), (seed, steps) => {
         const random = seededRandom(`rings ${seed}`)
         const rings = Array.from({ length: 4 }, () => new GossipKeyRing([first]))

@@ -53,8 +53,8 @@ const dropped = {
 }
 
 describe('a sealed packet', () => {
-  it('can be opened by every holder of the key, with its content intact', () => {
-    fc.assert(
+  it('can be opened by every holder of the key, with its content intact', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 2_000 }), (content) => {
         const packet = sealer().seal(content)
         expect(packet.length).toBe(content.length + 49)
@@ -131,7 +131,7 @@ describe('a sealed packet', () => {
     expect(receiver.open(packet)).toBeDefined()
   })
 
-  it('is rejected if truncated or extended, as are random bytes', () => {
+  it('is rejected if truncated or extended, as are random bytes', async () => {
     const packet = sealer().seal(text('content'))
     const receiver = sealer()
     for (let length = 0; length < packet.length; length++) {
@@ -139,7 +139,7 @@ describe('a sealed packet', () => {
     }
     expect(receiver.counters.tooShort).toBe(49)
     expect(receiver.open(Uint8Array.of(...packet, 0))).toBeUndefined()
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         expect(receiver.open(bytes)).toBeUndefined()
       }),

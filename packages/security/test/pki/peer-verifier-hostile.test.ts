@@ -63,7 +63,7 @@ describe('hostile bytes', () => {
       by: fc.integer({ min: 1, max: 255 }),
     })
     const changes = fc.uniqueArray(change, { minLength: 1, maxLength: 8, selector: ({ at }) => at })
-    const property = fc.asyncProperty(changes, async (list) => {
+    const property = fc.property(changes, async (list) => {
       const changed = Uint8Array.from(good.der)
       for (const { at, by } of list) changed[at] = (changed[at] as number) ^ by
       expect((await errorOf(() => verify([changed]))).class).toBe('security')
@@ -87,7 +87,7 @@ describe('hostile bytes', () => {
       untrusted,
       expect.stringContaining('certificate 2'),
     ])
-    const property = fc.asyncProperty(fc.uint8Array({ maxLength: 1_000 }), async (bytes) => {
+    const property = fc.property(fc.uint8Array({ maxLength: 1_000 }), async (bytes) => {
       expect((await errorOf(() => verify([bytes]))).code).toBe(untrusted)
     })
     await fc.assert(property, { numRuns: 500 })

@@ -60,12 +60,12 @@ describe('certificates in PEM', () => {
     expect(readPemCertificates(text())).toContain(words)
   })
 
-  it('never make the parser throw when mutated, truncated or duplicated', () => {
+  it('never make the parser throw when mutated, truncated or duplicated', async () => {
     const piece = fc.oneof(
       fc.constantFrom('-----BEGIN CERTIFICATE-----', '-----END CERTIFICATE-----', '\n', 'AAAA'),
       fc.string({ maxLength: 40 }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.nat(),
         fc.nat({ max: 40 }),

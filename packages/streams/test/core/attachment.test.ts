@@ -9,8 +9,8 @@ const attachment = fc
   .map(([number, dialer]) => new Attachment(number, dialer))
 
 describe('two connections between the same processes', () => {
-  it('are ranked the same by both ends, in any order of arrival', () => {
-    fc.assert(
+  it('are ranked the same by both ends, in any order of arrival', async () => {
+    await fc.assert(
       fc.property(attachment, attachment, (a, b) => {
         fc.pre(a.number !== b.number || a.dialer !== b.dialer)
         const first = a.yieldsTo(b) ? b : a

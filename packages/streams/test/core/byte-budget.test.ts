@@ -64,7 +64,7 @@ describe('the send buffer budget', () => {
     expect(session.bytes).toBeLessThanOrEqual(500_000)
   })
 
-  it('balances to the byte after any sequence of writes, ACKs, resumes and closes', () => {
+  it('balances to the byte after any sequence of writes, ACKs, resumes and closes', async () => {
     const act = fc.oneof(
       fc.record({
         what: fc.constant('write' as const),
@@ -72,7 +72,7 @@ describe('the send buffer budget', () => {
       }),
       fc.record({ what: fc.constantFrom('send', 'resume', 'acknowledge'), bytes: fc.nat(10) }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(act, { maxLength: 60 }), (acts) => {
         const node = new ByteBudget(20_000_000)
         const stream = streamOf(new ByteBudget(20_000_000, node))

@@ -91,8 +91,8 @@ const lane = fc.record({
 })
 
 describe('lane names', () => {
-  it('never collide, whatever separators they contain, and count only toward their application', () => {
-    fc.assert(
+  it('never collide, whatever separators they contain, and count only toward their application', async () => {
+    await fc.assert(
       fc.property(
         fc.uniqueArray(lane, {
           maxLength: 12,

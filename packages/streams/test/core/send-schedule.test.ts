@@ -123,7 +123,7 @@ describe('the send schedule', () => {
     expect(streams).toEqual([one.stream, other.stream, one.stream, other.stream])
   })
 
-  it('starves no class, for any writes and path behaviour', () => {
+  it('starves no class, for any writes and path behaviour', async () => {
     const step = fc.record({
       interactive: fc.nat(12),
       bulk: fc.nat(12),
@@ -131,7 +131,7 @@ describe('the send schedule', () => {
       arrives: fc.integer({ min: bodyBytes, max: 20 * bodyBytes }),
       ms: fc.integer({ min: 1, max: 100 }),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 15, maxLength: 30 }), (steps) => {
         const path = new Path()
         const lanes = {

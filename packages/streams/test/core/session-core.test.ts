@@ -112,8 +112,8 @@ const peerInput: fc.Arbitrary<Uint8Array> = fc.oneof(
 )
 
 describe('SessionCore', () => {
-  it('ends instead of throwing on any input, and buffers no more than its credit', () => {
-    fc.assert(
+  it('ends instead of throwing on any input, and buffers no more than its credit', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.record({ reader: fc.nat(3), bytes: peerInput, attaches: fc.nat(20) }), {
           maxLength: 60,

@@ -44,8 +44,8 @@ describe('the state of a stream', () => {
 })
 
 describe('lane numbers', () => {
-  it('can each be used once, in any order', () => {
-    fc.assert(
+  it('can each be used once, in any order', async () => {
+    await fc.assert(
       fc.property(
         fc.shuffledSubarray(Array.from({ length: 40 }, (_, index) => index + 1)),
         (all) => {

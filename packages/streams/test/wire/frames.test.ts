@@ -52,23 +52,19 @@ function decoder(frameBytesMax = 1_000): { decoder: FrameDecoder; frames: Frame[
 }
 
 describe('frames', () => {
-  it('round-trip, however the bytes are chunked', () => {
-    fc.assert(
-      fc.property(
-        fc.array(frame, { maxLength: 10 }),
-        fc.infiniteStream(fc.nat(30)),
-        (sent, cuts) => {
-          const bytes = encode(sent)
-          const { decoder: into, frames } = decoder()
-          for (let at = 0; at < bytes.length;) {
-            const next = at + (cuts.next().value ?? 0) + 1
-            into.push(bytes.subarray(at, next))
-            at = next
-          }
-          expect(frames).toEqual(sent)
-          expect([into.problem, into.heldBytes]).toEqual([null, 0])
-        },
-      ),
+  it('round-trip, however the bytes are chunked', async () => {
+    await fc.assert(
+      fc.property(fc.array(frame, { maxLength: 10 }), fc.iterator(fc.nat(30)), (sent, cuts) => {
+        const bytes = encode(sent)
+        const { decoder: into, frames } = decoder()
+        for (let at = 0; at < bytes.length;) {
+          const next = at + (cuts.next().value ?? 0) + 1
+          into.push(bytes.subarray(at, next))
+          at = next
+        }
+        expect(frames).toEqual(sent)
+        expect([into.problem, into.heldBytes]).toEqual([null, 0])
+      }),
     )
   })
 
@@ -97,8 +93,8 @@ describe('frames', () => {
     expect([into.problem, frames]).toEqual(['header does not decode', []])
   })
 
-  it('never throw on garbage, and buffer at most one frame', () => {
-    fc.assert(
+  it('never throw on garbage, and buffer at most one frame', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 60 }), { maxLength: 30 }), (chunks) => {
         const { decoder: into } = decoder(200)
         for (const chunk of chunks) {

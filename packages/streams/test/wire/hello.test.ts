@@ -123,8 +123,8 @@ describe('REJECT, GOODBYE and OPEN', () => {
     expect(decodeOpen(bytes)).toBeNull()
   })
 
-  it('never throw on garbage', () => {
-    fc.assert(
+  it('never throw on garbage', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         for (const decode of [decodeHello, decodeReject, decodeGoodbye, decodeOpen]) {
           const decoded = decode(bytes)
@@ -156,8 +156,8 @@ describe('CLOSE and REFUSE', () => {
     expect(decodeRefuse(new ByteReader(encodeRefuse({ ...refusal, code: '' })))).toBeNull()
   })
 
-  it('never throw on garbage', () => {
-    fc.assert(
+  it('never throw on garbage', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {
         for (const decode of [decodeClose, decodeRefuse]) {
           const decoded = decode(new ByteReader(bytes))
@@ -176,8 +176,8 @@ describe('ACK and RESUME', () => {
     creditLimit: fc.maxSafeNat(),
   })
 
-  it('decode to what was encoded', () => {
-    fc.assert(
+  it('decode to what was encoded', async () => {
+    await fc.assert(
       fc.property(fc.array(progress, { maxLength: 20 }), (entries) => {
         const read: unknown[] = []
         const bytes = encodeProgress(entries)
@@ -192,8 +192,8 @@ describe('ACK and RESUME', () => {
     )
   })
 
-  it('never throw on garbage, and stop at the first rejected entry', () => {
-    fc.assert(
+  it('never throw on garbage, and stop at the first rejected entry', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         let entries = 0
         const isWhole = readProgress(bytes, 0, bytes.length, () => ++entries < 3)

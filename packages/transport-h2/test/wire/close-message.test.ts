@@ -15,15 +15,15 @@ const farewells = fc.record<CloseMessage>({
 })
 
 describe('a close message', () => {
-  it('survives a round trip', () => {
-    fc.assert(
+  it('survives a round trip', async () => {
+    await fc.assert(
       fc.property(farewells, (closeMessage) => {
         expect(decodeCloseMessage(encodeCloseMessage(closeMessage))).toEqual(closeMessage)
       }),
     )
   })
 
-  it('is not decoded from foreign GOAWAY data', () => {
+  it('is not decoded from foreign GOAWAY data', async () => {
     const good = encodeCloseMessage({ kind: 'close', code: 1, reason: 'x' })
     const bad = [
       new Uint8Array(0),
@@ -35,7 +35,7 @@ describe('a close message', () => {
       Buffer.concat([good, Buffer.alloc(200, 0x61)]),
     ]
     for (const bytes of bad) expect(decodeCloseMessage(bytes)).toBeUndefined()
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
         const closeMessage = decodeCloseMessage(bytes)
         if (closeMessage !== undefined) expect(encodeCloseMessage(closeMessage)).toEqual(bytes)

@@ -18,9 +18,9 @@ const frames = fc.oneof(
 )
 
 describe('control frames', () => {
-  it('survive a round trip, however their bytes are split', () => {
+  it('survive a round trip, however their bytes are split', async () => {
     const cuts = fc.array(fc.integer({ min: 1, max: 30 }), { minLength: 1 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(frames, { maxLength: 20 }), cuts, (sent, sizes) => {
         const bytes = Buffer.concat(sent.map(encodeControlFrame))
         const decoder = new ControlFrameDecoder()
@@ -48,8 +48,8 @@ describe('control frames', () => {
 })
 
 describe('the path of a stream', () => {
-  it('decodes to its id', () => {
-    fc.assert(
+  it('decodes to its id', async () => {
+    await fc.assert(
       fc.property(ids, (id) => {
         expect(streamOfPath(streamPath(id))).toBe(id)
       }),

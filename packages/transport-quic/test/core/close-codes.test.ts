@@ -70,8 +70,8 @@ describe('the alert for a rejection', () => {
 })
 
 describe('a stream error of the engine', () => {
-  it('carries the code of the peer', () => {
-    fc.assert(
+  it('carries the code of the peer', async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom('StreamReset', 'StreamStopped'),
         fc.maxSafeNat(),

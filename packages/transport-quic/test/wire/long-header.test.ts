@@ -30,8 +30,8 @@ describe('a long header', () => {
     for (let first = 0; first < 256; first += 1) expect(hasLongHeader(first)).toBe(first >= 0x80)
   })
 
-  it('yields the destination id of every length that the version allows', () => {
-    fc.assert(
+  it('yields the destination id of every length that the version allows', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: connectionIdBytes }), (id) => {
         const bytes = packet({ id })
         const header = readLongHeader(bytes)
@@ -73,12 +73,12 @@ describe('a long header', () => {
     expect(readLongHeader(whole)).toMatchObject({ idOffset: 6, idLength: 20, opens: false })
   })
 
-  it('never throws and never points outside the packet, whatever arrives', () => {
+  it('never throws and never points outside the packet, whatever arrives', async () => {
     const garbage = fc.uint8Array({ maxLength: 1_300 })
     const almost = fc
       .tuple(fc.uint8Array({ minLength: 1, maxLength: 1 }), fc.uint8Array({ maxLength: 60 }))
       .map(([first, rest]) => Buffer.concat([first, Buffer.of(0, 0, 0, 1), rest]))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(garbage, almost), (bytes) => {
         const header = readLongHeader(bytes)
         if (header === undefined) return
@@ -98,9 +98,9 @@ describe('an Initial', () => {
     return Buffer.concat([packet({ length: 0 }), source, tokenLength, token])
   }
 
-  it('yields both ids and a token of any length', () => {
+  it('yields both ids and a token of any length', async () => {
     const lengths = fc.oneof(fc.integer({ min: 0, max: 70 }), fc.integer({ min: 0, max: 1_100 }))
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 20 }), lengths, (sourceId, length) => {
         const token = Buffer.alloc(length, 7)
         const prefix =

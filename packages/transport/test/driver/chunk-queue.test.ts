@@ -20,8 +20,8 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 )
 
 describe('a queue of chunks', () => {
-  it('holds the same bytes in the same order as one long array would', () => {
-    fc.assert(
+  it('holds the same bytes in the same order as one long array would', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 100 }), (steps) => {
         const queue = new ChunkQueue()
         let model: number[] = []

@@ -178,9 +178,9 @@ function decodesWell(bytes: Uint8Array): boolean {
 }
 
 describe('the decoder', () => {
-  it('turns any CBOR into plain data within the limits, or a coded error', () => {
+  it('turns any CBOR into plain data within the limits, or a coded error', async () => {
     let values = 0
-    fc.assert(
+    await fc.assert(
       fc.property(cbor, (bytes) => {
         if (decodesWell(Uint8Array.from(bytes))) values += 1
       }),
@@ -219,7 +219,7 @@ describe('the decoder', () => {
     }
   })
 
-  it('turns mutated payloads into plain data within the limits, or a coded error', () => {
+  it('turns mutated payloads into plain data within the limits, or a coded error', async () => {
     const encoder = new Encoder({ useRecords: false })
     const payload = {
       id: 'order-1',
@@ -228,7 +228,7 @@ describe('the decoder', () => {
     }
     const bytes = encoder.encode(payload)
     const change = fc.record({ at: fc.nat(bytes.length - 1), to: fc.nat(255) })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change, { maxLength: 4 }), fc.nat(bytes.length), (changes, end) => {
         const changed = Uint8Array.from(bytes)
         for (const { at, to } of changes) changed[at] = to
@@ -271,7 +271,7 @@ describe('the encoder', () => {
     })
   })
 
-  it('produces nothing that the decoder rejects', () => {
+  it('produces nothing that the decoder rejects', async () => {
     const payload = fc.object({
       maxDepth: 6,
       maxKeys: 6,
@@ -281,7 +281,7 @@ describe('the encoder', () => {
       key: fc.string({ maxLength: 6 }),
     } as Parameters<typeof fc.object>[0])
     let values = 0
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(payload, fc.bigInt(), fc.array(fc.bigInt())), (value) => {
         const encoded = outcome(() => codec.encode(value))
         if ('refused' in encoded) return

@@ -51,8 +51,8 @@ const plain = fc.letrec((again) => ({
 })).value
 
 describe('payloads', () => {
-  it('survive a round trip', () => {
-    fc.assert(
+  it('survive a round trip', async () => {
+    await fc.assert(
       fc.property(plain, (payload) => {
         expect(roundTrip(payload)).toEqual(payload)
       }),
@@ -148,8 +148,8 @@ describe('payloads', () => {
     expect(refused(Buffer.from('a1800000', 'hex'))).not.toBe('none')
   })
 
-  it('decode to a value or a coded error, and never pollute a prototype', () => {
-    fc.assert(
+  it('decode to a value or a coded error, and never pollute a prototype', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 80 }), (bytes) => {
         problemOf(() => codec.decode(bytes, true))
         expect(({} as Record<string, unknown>).polluted).toBeUndefined()

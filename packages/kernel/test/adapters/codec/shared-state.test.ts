@@ -7,10 +7,10 @@ const codec = new PayloadCodec({ depthMax: 16, itemsMax: 100_000, bytesMax: 1_04
 const cborX = new Encoder({ useRecords: false, mapsAsObjects: true, tagUint8Array: false })
 const decode = (hex: string): unknown => codec.decode(Buffer.from(hex, 'hex'), true)
 
-it('decodes similar and nested shapes in any order', () => {
+it('decodes similar and nested shapes in any order', async () => {
   const key = fc.constantFrom('', 'a', 'aa', 'ab', 'ä', '1', 'constructor', 'a'.repeat(24))
   const shape = fc.object({ key, values: [fc.nat(200)], maxDepth: 2, maxKeys: 3 })
-  for (const value of fc.sample(shape, { numRuns: 2_000, seed: 1 }))
+  for (const value of await fc.sample(shape, { numRuns: 2_000, seed: 1 }))
     expect(JSON.stringify(codec.decode(codec.encode(value).bytes, true))).toBe(
       JSON.stringify(value),
     )
