@@ -45,6 +45,10 @@ jobs:
           persist-credentials: false
           # Tests run the last release beside this commit.
           fetch-depth: 0
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 26
+          package-manager-cache: false
       - name: Install micromamba, for the tests on the newest PostgreSQL
         if: matrix.platform == 'Linux x64'
         run: |

@@ -1,4 +1,5 @@
 /** The stages of each tier. CONTRIBUTING.md describes them. */
+import { existsSync } from 'node:fs'
 import { isInstalled } from '../../test-support/src/system-programs.ts'
 import { isLongRun } from '../../test-support/src/test-mode.ts'
 import { installSystemPackages } from './install-system-packages.ts'
@@ -54,10 +55,14 @@ function setUp(tier: Tier): Stage {
   return { name: tier === 'fast' ? 'module build' : 'build', work, isGate: true, isSetUp: true }
 }
 
-/** Users may run Node 26.0.0; tools/floor installs it. */
-function runOnOldestNode(): Promise<Outcome> {
+/** Users may run Node 26.0.0. tools/floor installs it as optional, because npm has none for Intel Macs. */
+async function runOnOldestNode(): Promise<Outcome> {
   const node = `tools/floor/node_modules/node/bin/node${isWindows ? '.exe' : ''}`
-  return runVitest({ node, names: oldestNodeFilters('.', isLongRun) })
+  if (!existsSync(node)) {
+    const notes = ['skipped the oldest Node: tools/floor has none for this platform']
+    return { passed: 0, failed: skipsForbidden ? 1 : 0, notes }
+  }
+  return await runVitest({ node, names: oldestNodeFilters('.', isLongRun) })
 }
 
 /** The other stages use Debian's PostgreSQL, which is several releases older. */

@@ -68,7 +68,7 @@ const ran = new Map<string, number>()
 const pages = pagesOf(new SourceTree(root))
 const cases = [
   // These cases include a build and take longest, so they start first.
-  ...allInOneCases(copy.folder, newPlainProject, oldNode('20.20.2'), isBuilt),
+  ...allInOneCases(copy.folder, newPlainProject, oldNode('24.18.1'), isBuilt),
   nextCase(root, newToolProject),
   nestCase(root, newToolProject),
   ...manifestCases(packages, registry),

@@ -1,4 +1,4 @@
-/** Node 20, which many machines still have. It must install Nodosum, and then be told which version it needs. */
+/** A Node that is too old. Its user must be told which version Nodosum needs. */
 import { join } from 'node:path'
 import type { Project } from './project.ts'
 
@@ -22,17 +22,27 @@ export class OldNode {
   }
 
   /** The folder of the `node` binary. */
-  async folder(): Promise<string> {
+  async #folder(): Promise<string> {
     this.#installed ??= this.#home.install(`node@${this.#version}`)
     await this.#installed
     return join(this.#home.folder, 'node_modules/node/bin')
   }
 
+  /** @throws unless an install from the git URL fails and names the version it needs */
+  async checkGitRefusal(project: Project, url: string): Promise<void> {
+    const output = await project.installOn(await this.#folder(), url).catch(String)
+    if (!output?.includes(`Nodosum needs Node 26 or newer; this is v${this.#version}`)) {
+      throw new Error(
+        `the install on Node ${this.#version} did not name the version it needs:\n${output}`,
+      )
+    }
+  }
+
   /** @throws unless the library and the CLI that are installed in the project name the version they need */
   async checkRefusals(project: Project): Promise<void> {
-    const node = join(await this.folder(), 'node')
+    const node = join(await this.#folder(), 'node')
     const version = this.#version
-    const requirement = `needs Node 22.18 or newer; this is v${version}`
+    const requirement = `needs Node 26 or newer; this is v${version}`
     const expected = `ERR_NODOSUM_CONFIG_INVALID Nodosum ${requirement}\n`
     for (const [file, text] of Object.entries(programs)) {
       project.write(file, text)

@@ -1,4 +1,4 @@
-/** Installs the all-in-one package from a git URL, with Node 20, and from a tarball. */
+/** Installs the all-in-one package from a git URL and from a tarball. */
 import { accessSync, cpSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Case } from '../case.ts'
@@ -48,7 +48,8 @@ export function allInOneCases(
   const fromGit = async (): Promise<Project> => {
     const project = newProject('git-url', 'npm')
     const url = `nodosum@git+file://${workspace}`
-    await project.installOn(await oldNode.folder(), url, 'socket.io-adapter')
+    if (!isBrief) await oldNode.checkGitRefusal(newProject('git-url-old-node', 'npm'), url)
+    await project.install(url, 'socket.io-adapter')
     await oldNode.checkRefusals(project)
     await runs(project)
     return project
@@ -71,13 +72,11 @@ export function allInOneCases(
       })
       await fromTarball(['npm'], '--built')
     }
-    return [
-      { name: 'the tutorial from a git URL on Node 20 and all in one tarball, with npm', run },
-    ]
+    return [{ name: 'the tutorial from a git URL and all in one tarball, with npm', run }]
   }
   return [
     {
-      name: 'the tutorial from a git URL on Node 20, with npm',
+      name: 'the tutorial from a git URL, with npm',
       run: async () => void (await fromGit()),
     },
     {

@@ -25,7 +25,7 @@ export function commandCases(
       },
     },
     {
-      name: 'the CLI runs copies of a program, and Node 20 is told the version it needs',
+      name: 'the CLI runs copies of a program, and an old Node is told the version it needs',
       run: async () => {
         const project = newProject('dev', 'npm')
         await project.install('@nodosum/cli', 'nodosum')

@@ -10,7 +10,7 @@ import type { Project } from '../project.ts'
 import { runSmokeTest } from '../smoke-test.ts'
 
 /** The oldest supported version. Node 24 does not start under Wine 8. */
-const nodeVersion = '22.18.0'
+const nodeVersion = '26.0.0'
 const armRoot = '/usr/aarch64-linux-gnu'
 
 /** Debian packages, each with a file that shows that it is installed. */

@@ -34,7 +34,7 @@ const tools = [
     'jest@30',
     'typescript@5.9',
   ],
-  ...['@types/jest@30', '@types/node@24', '@types/pg'],
+  ...['@types/jest@30', '@types/node@26', '@types/pg'],
 ]
 
 const compilerOptions = {

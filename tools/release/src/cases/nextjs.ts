@@ -12,7 +12,7 @@ import { binding, type NewToolProject } from '../tool-project.ts'
 import { dashboardRoute, useDashboard } from './nextjs-dashboard.ts'
 
 const tools = ['next@16.5.0', 'react@19.3.1', 'react-dom@19.3.1', binding]
-const types = ['typescript@6.0.3', '@types/node@24.19.2', '@types/react@19.3.0']
+const types = ['typescript@6.0.3', '@types/node@26.6.13', '@types/react@19.3.0']
 const next = 'node_modules/next/dist/bin/next'
 
 /** Adds to the recipe's configuration only what saves time, and turns off the online check for upgrades. */

@@ -70,7 +70,7 @@ function typescript(version: string, newProject: NewToolProject): Case {
       const project = await newProject(
         `typescript-${version}`,
         `typescript@${version}`,
-        '@types/node@24',
+        '@types/node@26',
       )
       const files = ['app.mts', 'app.cts', 'app.ts']
       for (const file of files) project.write(file, program)
