@@ -452,7 +452,9 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
     if (closing.isAsked || !this.#streams.isFlushed) return
     closing.isAsked = true
     const over = (): void => this.abort(closing.close)
-    if (this.#session?.ping(over) !== true) over()
+    // The reply overtakes the peer's queued data, so let HTTP/2 deliver the rest of what it has read.
+    const answered = (error: Error | null): void => (error ? over() : void setImmediate(over))
+    if (this.#session?.ping(answered) !== true) over()
   }
 
   #finishPeerClose(): void {
