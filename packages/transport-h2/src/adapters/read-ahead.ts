@@ -57,7 +57,7 @@ export class ReadAhead {
     }
     if (handle.writeQueueSize === 0) {
       // A socket that was reset has no peer address. It now reads why, and closes. Others must stay as they are:
-      // after a protocol error, Node 22 only stops reading, and leaves the connection to the idle timeout.
+      // after a protocol error, Node 26.15 only stops reading, and leaves the connection to the idle timeout.
       if ((handle.getpeername?.({}) ?? 0) !== 0) handle.readStart()
       return false
     }
