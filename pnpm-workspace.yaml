@@ -22,6 +22,9 @@ allowBuilds:
   esbuild: true
   pnpm: true
   cbor-extract: false
+overrides:
+  # Only the test of older majors loads it, and that test gives it graphql 15.
+  "graphql-subscriptions@2>graphql:peer": "*"
 pmOnFail: ignore
 minimumReleaseAgeExclude:
   - zod@4.7.4

@@ -18,8 +18,8 @@ const subjects: Readonly<Record<string, Load>> = {
   h2: async ({ release }, host) =>
     (await import('./whole-node.ts')).nodesOver('h2', { release, host }),
   'h2-traced': async () => {
-    const { NodeTracerProvider } = await import('@opentelemetry/sdk-trace-node')
-    new NodeTracerProvider().register()
+    const { registerTracing } = await import('../../tools/test-support/src/tracing.ts')
+    registerTracing()
     return (await import('./whole-node.ts')).nodesOver('h2')
   },
 

@@ -1,14 +1,10 @@
 import { context, propagation, SpanKind, trace } from '@opentelemetry/api'
-import {
-  InMemorySpanExporter,
-  NodeTracerProvider,
-  type ReadableSpan,
-  SimpleSpanProcessor,
-} from '@opentelemetry/sdk-trace-node'
+import { InMemorySpanExporter, type ReadableSpan } from '@opentelemetry/sdk-trace'
 import { contract, type Implementation, message, request, streaming, topic } from 'nodosum'
 import { createTestCluster } from 'nodosum/testing'
 import { afterEach, expect, it } from 'vitest'
 import { z } from 'zod'
+import { registerTracing } from '../../tools/test-support/src/tracing.ts'
 
 const text = z.string()
 const shop = contract('shop', { order: request({ input: text, output: text }) })
@@ -19,12 +15,6 @@ const stock = contract('stock', {
 })
 
 const exporter = new InMemorySpanExporter()
-
-/** Registers OpenTelemetry as an application would. */
-function register(): void {
-  const spanProcessors = [new SimpleSpanProcessor(exporter)]
-  new NodeTracerProvider({ spanProcessors }).register()
-}
 
 afterEach(() => {
   exporter.reset()
@@ -96,7 +86,7 @@ function tree(spans: readonly ReadableSpan[], parent?: string, depth = 0): strin
 }
 
 it('one trace follows a request over three nodes, with its retry, and user spans are part of it', async () => {
-  register()
+  registerTracing(exporter)
   await using nodes = await cluster()
   seen.length = 0
   const order = inSpan('GET /order', () => nodes.node('a').request(shop.order, 'tea'))
@@ -144,7 +134,7 @@ it('one trace follows a request over three nodes, with its retry, and user spans
 })
 
 it('a message continues the trace, and each receiver of a broadcast links to it', async () => {
-  register()
+  registerTracing(exporter)
   await using nodes = await cluster(['a', 'c', 'd'])
   const a = nodes.node('a')
   const messageId = await nodes.run(a.send(stock.sold, 'tea', { to: 'c', confirm: 'handled' }))
@@ -179,7 +169,7 @@ it('a message continues the trace, and each receiver of a broadcast links to it'
 })
 
 it('a stream is one span at each end, from the first item to the last', async () => {
-  register()
+  registerTracing(exporter)
   await using nodes = await cluster(['a', 'c'])
   seen.length = 0
   const items = async (): Promise<void> => {
@@ -201,7 +191,7 @@ it('a tracer can be registered and removed at runtime, and without one handlers 
   seen.length = 0
   await send()
   expect(seen).toEqual([{}])
-  register()
+  registerTracing(exporter)
   // The tracing code loads lazily, which takes real time.
   const traced = async (): Promise<boolean> => {
     await nodes.advance(1_000)
@@ -217,7 +207,7 @@ it('a tracer can be registered and removed at runtime, and without one handlers 
 })
 
 it('baggage that is too long for a header loses only its last entries', async () => {
-  register()
+  registerTracing(exporter)
   await using nodes = await cluster(['a', 'c'])
   seen.length = 0
   const entries = Object.fromEntries(
@@ -230,7 +220,7 @@ it('baggage that is too long for a header loses only its last entries', async ()
 })
 
 it('a topic handler continues the trace of its publisher', async () => {
-  register()
+  registerTracing(exporter)
   const { changed } = contract('prices', { changed: topic({}) })
   await using nodes = await cluster(['a', 'b'])
   const customers: unknown[] = []

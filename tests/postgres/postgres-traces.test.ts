@@ -2,11 +2,7 @@
 import { createRequire } from 'node:module'
 import { SpanStatusCode, trace } from '@opentelemetry/api'
 import { PgInstrumentation } from '@opentelemetry/instrumentation-pg'
-import {
-  InMemorySpanExporter,
-  NodeTracerProvider,
-  SimpleSpanProcessor,
-} from '@opentelemetry/sdk-trace-node'
+import { InMemorySpanExporter } from '@opentelemetry/sdk-trace'
 import { contract, job } from 'nodosum'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'
@@ -14,11 +10,11 @@ import { postgresStore } from '../../packages/store/src/index.ts'
 import { patienceMs } from '../../tools/test-support/src/patience.ts'
 import { onePostgres } from '../../tools/test-support/src/postgres-server.ts'
 import { settled } from '../../tools/test-support/src/settled.ts'
+import { registerTracing } from '../../tools/test-support/src/tracing.ts'
 import { scratch, startNode } from '../support/start-nodes.ts'
 
 const exporter = new InMemorySpanExporter()
-const provider = new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] })
-provider.register()
+const provider = registerTracing(exporter)
 new PgInstrumentation().setTracerProvider(provider)
 // The instrumentation patches the classes when they are required, which an import does not do.
 const require = createRequire(import.meta.url)

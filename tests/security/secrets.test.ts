@@ -4,11 +4,7 @@ import type { AddressInfo } from 'node:net'
 import { Writable } from 'node:stream'
 import { inspect } from 'node:util'
 import { jsonLogger } from '@nodosum/kernel/node/internal'
-import {
-  InMemorySpanExporter,
-  NodeTracerProvider,
-  SimpleSpanProcessor,
-} from '@opentelemetry/sdk-trace-node'
+import { InMemorySpanExporter } from '@opentelemetry/sdk-trace'
 import {
   contract,
   fromVault,
@@ -26,6 +22,7 @@ import { pino } from 'pino'
 import { expect, it, onTestFinished } from 'vitest'
 import { z } from 'zod'
 import { settled } from '../../tools/test-support/src/settled.ts'
+import { registerTracing } from '../../tools/test-support/src/tracing.ts'
 import { certificateFor, rejection, scratch, startNode, until } from '../support/start-nodes.ts'
 import { vaultServer } from './vault-server.ts'
 
@@ -117,7 +114,7 @@ it('no failure leaks a secret or payload into debug logs, metrics, traces or hea
     jsonLogger({ level: 'debug', write: (line) => void output.push(line) }),
   ]
   const exporter = new InMemorySpanExporter()
-  new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }).register()
+  registerTracing(exporter)
   const directory = scratch()
   const [gossipKey, nextKey, foreignKey] = [0, 1, 2].map(generateGossipKey) as [
     string,

@@ -1,8 +1,8 @@
 /** A node that continuously sends requests to a peer: `member.ts <settings as JSON>`. */
 import { trace } from '@opentelemetry/api'
-import { NodeTracerProvider } from '@opentelemetry/sdk-trace-node'
 import { contract, createNode, type NodeOptions, request } from 'nodosum'
 import { z } from 'zod'
+import { registerTracing } from '../../../tools/test-support/src/tracing.ts'
 import { answerParent } from '../child.ts'
 import { memberOptions, type NodeEndpoint } from '../member-options.ts'
 
@@ -63,7 +63,7 @@ const counter = contract('counter', {
 })
 const handled = new Map<string, number>()
 const traces: string[] = []
-new NodeTracerProvider().register()
+registerTracing()
 const changes: string[] = []
 const node = await createNode({
   ...memberOptions(settings.place, settings.directory),

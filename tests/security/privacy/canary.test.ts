@@ -1,15 +1,12 @@
 // @module-tag ci
 /** postgres-clients.test.ts repeats the part on jobs and database faults with every client library. */
-import {
-  InMemorySpanExporter,
-  NodeTracerProvider,
-  SimpleSpanProcessor,
-} from '@opentelemetry/sdk-trace-node'
+import { InMemorySpanExporter } from '@opentelemetry/sdk-trace'
 import { createJobClient, type JobClient, type Node, type NodeOptions } from 'nodosum'
 import { expect, it } from 'vitest'
 import { createPostgresTables, postgresStore } from '../../../packages/store/src/index.ts'
 import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { settled } from '../../../tools/test-support/src/settled.ts'
+import { registerTracing } from '../../../tools/test-support/src/tracing.ts'
 import { cluster, scratch } from '../../support/start-nodes.ts'
 import { failDatabase } from './database-faults.ts'
 import { leaksOf } from './exceptions.ts'
@@ -27,7 +24,7 @@ import {
 
 const postgres = onePostgres()
 const exporter = new InMemorySpanExporter()
-new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }).register()
+registerTracing(exporter)
 
 async function failEveryFeature(
   outputs: Outputs,
