@@ -72,9 +72,10 @@ function expectation(issue: Issue, path: Path, context: Context): string {
   const isSecret =
     nodes.some((node) => node.writeOnly) || path.some((key) => secretKey.test(String(key)))
   const got = describeValue(value, isSecret)
-  // A custom rule's own message is more helpful than its type.
-  if (issue.code === 'custom') return `${issue.message} (got ${got})`
   const expected = [...new Set(nodes.map(expectedOf))].filter((words) => words !== '').join(', or ')
+  // A custom rule's own message is more helpful than its type, unless it is zod's default.
+  if (issue.code === 'custom' && (expected === '' || issue.message !== 'Invalid input'))
+    return `${issue.message} (got ${got})`
   const wanted = expected === '' ? issue.message : `expected ${expected}`
   return value === undefined ? `required and missing; ${wanted}` : `${wanted}, got ${got}`
 }
