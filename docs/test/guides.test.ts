@@ -298,8 +298,8 @@ describe('the Redis recipe', () => {
       await cache.set('read', 1, 1)
       for (const set = Date.now(); Date.now() <= set + 1; );
       console.log('expired:', await cache.has('read'), await cache.get('read'))
-      pool.once('error', () => console.log('pool error'))
-      pool.once('error', () => setInterval(() => cache.get('lasting').then(console.log, () => {}), 100))
+      store.once('error', () => console.log('pool error'))
+      store.once('error', () => setInterval(() => cache.get('lasting').then(console.log, () => {}), 100))
       await node.schedules.trigger('prune-cache')`
     const { printed } = start(values + use, { DATABASE_URL: url(), PGAPPNAME: 'cache' }, docs)
     await expect.poll(printed, startUp).toContain('expired: false undefined')
