@@ -35,14 +35,20 @@ const userIds: Variables = { root: '0', node: '1000' }
 const withSignals =
   '"$@" & engine=$!; trap \'pkill -TERM -P $engine\' TERM; wait $engine; wait $engine'
 
-/** Creates a stand-in for `node:26-slim`: minimal Debian, this Node.js and npm, and the user `node`. */
-export async function makeBase(root: string): Promise<void> {
+/** Installs a minimal Debian of the release `suite` in the folder `root`. */
+export async function makeDebian(root: string, suite: string): Promise<void> {
   if (process.getuid?.() !== 0) throw new MissingFromSystem('only root may run debootstrap')
-  requirePrograms('debootstrap', 'pgrep')
+  requirePrograms('debootstrap')
   requireNamespaces('processes')
   // Node.js links to libatomic.
   const flags = ['--variant=minbase', '--include=libatomic1']
-  await outputOf('debootstrap', [...flags, 'bookworm', root], { cwd: '/' })
+  await outputOf('debootstrap', [...flags, suite, root], { cwd: '/' })
+}
+
+/** Creates a stand-in for `node:26-slim`: minimal Debian, this Node.js and npm, and the user `node`. */
+export async function makeBase(root: string): Promise<void> {
+  requirePrograms('pgrep')
+  await makeDebian(root, 'bookworm')
   const local = join(root, 'usr/local')
   copyFileSync(process.execPath, join(local, 'bin/node'))
   const npm = join(realpathSync(pathOf('npm') ?? 'npm'), '../..')
