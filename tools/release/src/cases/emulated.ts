@@ -18,6 +18,7 @@ const armRoot = '/usr/aarch64-linux-gnu'
 const qemuPackages = {
   'qemu-user': '/usr/bin/qemu-aarch64',
   'libstdc++6-arm64-cross': `${armRoot}/lib/libstdc++.so.6`,
+  'libatomic1-arm64-cross': `${armRoot}/lib/libatomic.so.1`,
 }
 
 /** @param clone an installed workspace, in which the tarball is packed */
