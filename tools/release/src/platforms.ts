@@ -4,7 +4,7 @@
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { runCases } from './case.ts'
 import { emulatedCases } from './cases/emulated.ts'
 import { npmCases } from './cases/npm-versions.ts'
@@ -21,10 +21,11 @@ const root = join(import.meta.dirname, '../../..')
 const { folder: clone } = await WorkspaceCopy.make(root, join(scratch, 'my clone'), true)
 const registry = (await outputOf('npm', ['config', 'get', 'registry'], { cwd: scratch })).trim()
 const newProject = (name: string): Project =>
-  new Project(join(scratch, 'my projects', name), 'npm', registry)
+  new Project(resolve(scratch, 'my projects', name), 'npm', registry)
 
 const words = process.argv.slice(2)
-const cases = [...emulatedCases(clone, newProject), ...npmCases(clone, newProject)].filter(
+const emulated = emulatedCases(clone, join(scratch, 'debian'), newProject)
+const cases = [...emulated, ...npmCases(clone, newProject)].filter(
   ({ name }) => words.length === 0 || words.some((word) => name.includes(word)),
 )
 if (cases.length === 0) throw new Error(`no case has ${words.join(' or ')} in its name`)

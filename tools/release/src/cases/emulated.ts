@@ -21,8 +21,16 @@ const qemuPackages = {
   'libatomic1-arm64-cross': `${armRoot}/lib/libatomic.so.1`,
 }
 
-/** @param clone an installed workspace, in which the tarball is packed */
-export function emulatedCases(clone: string, newProject: (name: string) => Project): Case[] {
+/**
+ * @param clone an installed workspace, in which the tarball is packed
+ * @param root where to install Debian; debootstrap fails if the path has a space
+ * @param newProject takes a name or an absolute path
+ */
+export function emulatedCases(
+  clone: string,
+  root: string,
+  newProject: (name: string) => Project,
+): Case[] {
   let packed: Promise<string> | undefined
   /** Installs the tarball as the manual says, with the optional packages of another platform. */
   const install = async (project: Project, os: string, cpu: string): Promise<void> => {
@@ -44,9 +52,8 @@ export function emulatedCases(clone: string, newProject: (name: string) => Proje
   /** Node 26 does not start under Debian 12's Wine 8, so Wine 10 runs in a root folder with Debian 13. */
   const windows = async (): Promise<void> => {
     await requirePackages({ debootstrap: '/usr/sbin/debootstrap' })
-    const root = newProject('debian').folder
     await makeDebian(root, 'trixie')
-    const project = newProject('debian/my app')
+    const project = newProject(join(root, 'my app'))
     const env = {
       HOME: '/root',
       TMPDIR: '/tmp',
