@@ -56,7 +56,8 @@ export function emulatedCases(
     const project = newProject(join(root, 'my app'))
     const env = {
       HOME: '/root',
-      TMPDIR: '/tmp',
+      // Debian's Wine 10 aborts if this is set.
+      TMPDIR: undefined,
       WINEDEBUG: '-all',
       // Wine would otherwise offer to download Mono and Gecko.
       WINEDLLOVERRIDES: 'mscoree,mshtml=',
