@@ -77,8 +77,8 @@ const cases = [
   ...runtimeCases(wholeNode, registry, newPlainProject, newToolProject),
   ...dependencyCases(newProject),
   ...facadeCases(root, newProject),
-  // The first release lacks built-ins that later ones have, and its `require` loads the CommonJS build.
-  ...commandCases(newProject, oldNode('20.0.0')),
+  // The oldest version on which the last release runs. Node 20 lacks built-ins that the packages import.
+  ...commandCases(newProject, oldNode('22.18.0')),
   importCase(packages, everything),
   ...pageCases(pages, newProject, ran),
   ...(isBuilt ? [] : imageCases(root, { scratch, registry: registry.url }, newProject)),
