@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Spec, Validation } from '@cyclonedx/cyclonedx-library'
 import { beforeAll, describe, expect, it } from 'vitest'
+import manifest from '../../../packages/messaging/package.json' with { type: 'json' }
 import { makeSboms } from '../src/make-sboms.ts'
 import { SourceTree } from '../src/source-tree.ts'
 
@@ -14,11 +15,13 @@ interface Sbom {
   readonly dependencies: readonly { readonly ref: string; readonly dependsOn?: readonly string[] }[]
 }
 
+const version = manifest.devDependencies.valibot
+
 /** The SBOMs of this checkout, as if messaging bundled valibot. */
 async function sboms(): Promise<Map<string, string>> {
   const folder = mkdtempSync(join(tmpdir(), 'nodosum-sbom-'))
   try {
-    const valibot = { name: 'valibot', version: '1.2.0', licence: 'MIT', folder: '' }
+    const valibot = { name: 'valibot', version, licence: 'MIT', folder: '' }
     const files = await makeSboms(folder, new Map([['@nodosum/messaging', [valibot]]]))
     return new Map(
       files.map((file) => {
@@ -54,7 +57,7 @@ describe('the SBOM of each package', () => {
   })
 
   it('lists bundled code, also that of dependencies', () => {
-    const valibot = 'pkg:npm/valibot@1.2.0'
+    const valibot = `pkg:npm/valibot@${version}`
     for (const name of ['nodosum', '%40nodosum/messaging']) {
       const { components, dependencies } = sbomOf(name)
       expect(components).toContainEqual(

@@ -1,20 +1,26 @@
 import { spawnSync } from 'node:child_process'
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { describe, expect, it } from 'vitest'
+import { delimiter, join } from 'node:path'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { requireAbilities } from '../../test-support/src/system-programs.ts'
 
 requireAbilities('shell scripts as programs')
 
 const root = join(import.meta.dirname, '../../..')
 
-/** Runs `npm test` on two test files, with only the workspace's binaries on the PATH. */
+/** Runs `npm test` on two test files, with only Node and the workspace's binaries on the PATH. */
 function testWithoutSystemPrograms(noSkip: string): { status: number | null; end: string[] } {
+  // Node's own folder may hold the other programs too.
+  const bin = mkdtempSync(join(tmpdir(), 'nodosum-bin-'))
+  onTestFinished(() => rmSync(bin, { recursive: true }))
+  symlinkSync(process.execPath, join(bin, 'node'))
+  const PATH = [bin, join(root, 'node_modules/.bin')].join(delimiter)
   const args = ['kubernetes-discovery', 'transport-h2/test/adapters/credentials']
   const { status, stdout } = spawnSync('node', ['tools/check/src/run-tests.ts', ...args], {
     cwd: root,
     encoding: 'utf8',
-    env: { HOME: tmpdir(), PATH: join(root, 'node_modules/.bin'), NODOSUM_NO_SKIP: noSkip },
+    env: { HOME: tmpdir(), PATH, NODOSUM_NO_SKIP: noSkip },
   })
   const lines = stdout.trimEnd().split('\n')
   return { status, end: lines.slice(lines.lastIndexOf('') + 1) }
