@@ -1,9 +1,9 @@
 import { z } from 'zod'
 import type { SecretSource } from '../contracts/secret-source.ts'
 
-/** Schema for an option that takes a `SecretSource`. */
+/** A branch of an option's union. It has no message, which would hide the other branches. */
 export const secretSource: z.ZodType<SecretSource, SecretSource> = z
-  .custom<SecretSource>(isSecretSource, 'must have a read method, like fromFile(path)')
+  .custom<SecretSource>(isSecretSource)
   .meta({ 'x-nodosum-type': 'SecretSource' })
 
 /** Checks whether a value is a secret source rather than the secret itself. */
