@@ -13,6 +13,29 @@ export interface MeteredTimer extends TimerHandle {
   readonly lateMs: number
 }
 
+class PendingTimer implements MeteredTimer {
+  readonly #timer: TimerHandle
+  readonly #dueMs: number
+  readonly #scheduler: Scheduler
+  readonly #pending: Set<MeteredTimer>
+
+  constructor(timer: TimerHandle, dueMs: number, scheduler: Scheduler, pending: Set<MeteredTimer>) {
+    this.#timer = timer
+    this.#dueMs = dueMs
+    this.#scheduler = scheduler
+    this.#pending = pending
+  }
+
+  get lateMs(): number {
+    return this.#pending.has(this) ? Math.max(0, this.#scheduler.nowMs() - this.#dueMs) : 0
+  }
+
+  cancel(): void {
+    this.#pending.delete(this)
+    this.#timer.cancel()
+  }
+}
+
 const meters = new WeakMap<Scheduler, LoopMeter>()
 
 /** The scheduler's one meter. It sets no timer until it is asked to. */
@@ -101,15 +124,7 @@ export class LoopMeter {
       run(lateMs)
     }
     const timer = isCoarse ? afterCoarse(scheduler, delayMs, fire) : scheduler.after(delayMs, fire)
-    const metered: MeteredTimer = {
-      cancel: () => {
-        pending.delete(metered)
-        timer.cancel()
-      },
-      get lateMs() {
-        return pending.has(metered) ? Math.max(0, scheduler.nowMs() - dueMs) : 0
-      },
-    }
+    const metered: MeteredTimer = new PendingTimer(timer, dueMs, scheduler, pending)
     pending.add(metered)
     return metered
   }
