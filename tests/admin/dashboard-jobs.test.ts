@@ -2,18 +2,16 @@
 /** Operates jobs and stored schedules in Chromium, on the dashboard of a node that runs none of them. */
 
 import { contract, job } from 'nodosum'
-import { type Browser, chromium } from 'playwright-core'
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { expect, it } from 'vitest'
 import { z } from 'zod'
-import { buildPage } from '../../apps/dashboard/src/build-page.ts'
 import { postgresStore } from '../../packages/store/src/index.ts'
 import { patienceMs } from '../../tools/test-support/src/patience.ts'
 import { onePostgres } from '../../tools/test-support/src/postgres-server.ts'
 import { settled } from '../../tools/test-support/src/settled.ts'
-import { pathOf, requirePrograms } from '../../tools/test-support/src/system-programs.ts'
 import { scratch, startNode } from '../support/start-nodes.ts'
+import { oneBrowser } from './dashboard/browser.ts'
 
-requirePrograms('chromium')
+const newPage = oneBrowser()
 
 const patience = { timeout: patienceMs }
 const server = onePostgres()
@@ -24,17 +22,7 @@ const mail = contract('mail', {
 const photos = contract('photos', {
   import: job({ payload: z.string(), keepMs: 604_800_000, keepPayload: true }),
 })
-let browser: Browser
 let clusters = 0
-
-beforeAll(async () => {
-  await buildPage()
-  browser = await chromium.launch({
-    executablePath: pathOf('chromium') as string,
-    chromiumSandbox: process.getuid?.() !== 0,
-  })
-})
-afterAll(() => browser?.close())
 
 async function start() {
   const seen = { ran: [] as string[], isBroken: true }
@@ -66,13 +54,11 @@ async function start() {
     admin: { port: 0, tokens },
   })
   await settled([web, worker])
-  const page = await browser.newPage({
+  const page = await newPage({
     viewport: { width: 360, height: 800 },
     timezoneId: 'Asia/Tokyo',
-    reducedMotion: 'reduce',
     extraHTTPHeaders: { authorization: `Bearer ${tokens.operate}` },
   })
-  onTestFinished(() => page.close())
   const open = (hash: string) => page.goto(`${web.adminUrl}/${hash}`)
   const press = (name: string) => page.getByRole('button', { name, exact: true }).first().click()
   const see = async (...texts: (string | RegExp)[]) => {
