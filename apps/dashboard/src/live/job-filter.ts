@@ -28,6 +28,10 @@ export function minuteOf(ms: string | undefined): string {
   return new Date(Number(ms)).toJSON()?.slice(0, 16) ?? ''
 }
 
+export function hasValidTimes({ sinceMs, untilMs }: JobFilter): boolean {
+  return [sinceMs, untilMs].every((ms) => ms === undefined || minuteOf(ms) !== '')
+}
+
 /** Names every filter, in words that can follow "3 jobs". */
 export function describeFilter(filter: JobFilter): string {
   const { application = 'all applications', method, group, scheduleId, id } = filter

@@ -1,5 +1,6 @@
 import { useEffect, useState } from 'preact/hooks'
 import { call, Problem } from './admin-api.ts'
+import { typingLeftMs } from './navigation.ts'
 
 export interface Polled<T> {
   /** The last response; null before the first. A failed poll leaves it in place. */
@@ -21,7 +22,7 @@ const pauseMaxMs = 60_000
 const nothing = { data: null, atMs: null, error: null, isNotFound: false }
 
 /**
- * Polls a route of the admin API, one request at a time, and not while the tab is hidden.
+ * Polls a route of the admin API, one request at a time, and not while the tab is hidden or the user types.
  *
  * @param pauseFactor for a costly route: pauses at least this many times as long as a response took
  */
@@ -50,7 +51,7 @@ export function usePolled<T>(path: string, intervalMs = 2_000, pauseFactor = 0):
       if (isWanted) timer = setTimeout(() => void poll(), Math.max(intervalMs, pauseMs))
     }
     // An action may take a moment to show its effect, so the next poll follows soon.
-    void poll(reloads === 0 ? pauseFactor : 0)
+    timer = setTimeout(() => void poll(reloads === 0 ? pauseFactor : 0), typingLeftMs())
     return () => {
       isWanted = false
       clearTimeout(timer)

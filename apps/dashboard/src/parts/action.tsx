@@ -31,6 +31,7 @@ export function useAction(isAllowed: boolean, onChange?: () => void) {
     if (proposal instanceof Promise) setStep('busy')
     setStep(await Promise.resolve(proposal).catch((error: Error) => ({ failed: error.message })))
   }
+  const withdraw = (): void => setStep((old) => (old !== 'busy' && 'act' in old ? {} : old))
   const isBusy = step === 'busy'
   const outcome = isBusy || 'act' in step ? {} : step
   const panel = (
@@ -65,7 +66,7 @@ export function useAction(isAllowed: boolean, onChange?: () => void) {
         {label}
       </button>
     )
-  return { run, propose, panel, button, isBusy }
+  return { run, propose, withdraw, panel, button, isBusy }
 }
 
 /** After a timeout or a lost connection, the node may have acted nevertheless. */

@@ -1,32 +1,31 @@
-import { useEffect, useRef, useState } from 'preact/hooks'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { onNavigation } from '../live/navigation.ts'
 import { nodeHash, nodeOfHash } from './node-hash.ts'
 
 /**
- * The node shown in the drawer. It is kept in the URL so that the view can be shared. Closing the drawer
- * returns focus to the element that opened it.
+ * The node shown in the drawer. It is kept in the URL so that the view can be shared, and so that Back
+ * closes it. Closing the drawer returns focus to the element that opened it.
  *
  * @param closedHash the URL fragment to restore on closing
  */
 export function useOpenNode(closedHash: string): [string | null, () => void] {
   const [name, setName] = useState(() => nodeOfHash(location.hash))
   const opener = useRef<Element | null>(null)
-  useEffect(() => {
-    const read = (): void => {
-      const next = nodeOfHash(location.hash)
-      // Links to sections leave the drawer open.
-      if (next === null) return
-      const focused = document.activeElement
-      if (focused?.closest('dialog') == null) opener.current = focused
-      setName(next)
-    }
-    addEventListener('hashchange', read)
-    return () => removeEventListener('hashchange', read)
-  }, [])
+  useLayoutEffect(
+    () =>
+      onNavigation((hash) => {
+        const next = nodeOfHash(hash)
+        const focused = document.activeElement
+        const isInDrawer = focused?.closest('dialog') != null
+        if (next !== null && !isInDrawer) opener.current = focused
+        if (next === null && name !== null && isInDrawer) giveFocusBack(opener.current, name)
+        setName(next)
+      }),
+    [name],
+  )
   const close = (): void => {
     if (name === null) return
-    if (nodeOfHash(location.hash) !== null) {
-      history.replaceState(null, '', `${location.pathname}${location.search}${closedHash}`)
-    }
+    history.replaceState(null, '', `${location.pathname}${location.search}${closedHash}`)
     giveFocusBack(opener.current, name)
     setName(null)
   }

@@ -1,30 +1,21 @@
-import { useLayoutEffect, useState } from 'preact/hooks'
+import { navigate } from '../live/navigation.ts'
+import { FilterInput, type FilterInputProps } from './filter-input.tsx'
 
-interface SearchFormProps {
+interface SearchFormProps extends FilterInputProps {
   readonly label: string
-  /** The current search, from the URL. */
-  readonly value: string
-  readonly onSearch: (text: string) => void
+  /** Repeats the search. */
+  readonly onFind?: () => void
 }
 
-export function SearchForm({ label, value, onSearch }: SearchFormProps) {
-  const [typed, setTyped] = useState(value)
-  useLayoutEffect(() => setTyped(value), [value])
+export function SearchForm({ label, value, hashOf, onFind }: SearchFormProps) {
   const submit = (event: Event): void => {
     event.preventDefault()
-    onSearch(typed.trim() === '' ? '' : typed)
+    navigate(hashOf(value))
+    onFind?.()
   }
   return (
     <form class="search-form" onSubmit={submit}>
-      <input
-        aria-label={label}
-        placeholder={label}
-        autocomplete="off"
-        autocapitalize="off"
-        spellcheck={false}
-        value={typed}
-        onInput={({ currentTarget }) => setTyped(currentTarget.value)}
-      />
+      <FilterInput aria-label={label} placeholder={label} {...{ value, hashOf }} />
       <button type="submit" class="button">
         Find
       </button>

@@ -52,10 +52,14 @@ export function JobsView(view: ViewProps) {
   }
   const { methods = [] } = usePolled<JobMethods>('job-methods', methodsIntervalMs).data ?? {}
   const text = query.get('find') ?? ''
-  const onSearch = (find: string): void => {
-    if (find === text) onChange()
-    location.hash = jobsHash({ find, job: null }, query)
-  }
+  const search = (
+    <SearchForm
+      label="Group, id or method"
+      value={text}
+      hashOf={(find) => jobsHash({ find, job: null }, query)}
+      onFind={onChange}
+    />
+  )
   const countedMs = report.atMs - countAgeMs(overview?.stores ?? [])
   const problems =
     overview === null
@@ -71,15 +75,12 @@ export function JobsView(view: ViewProps) {
       </ViewLead>
       {overview !== null && (
         <div class={isOld ? 'is-old' : undefined}>
-          <Queues
-            isStale={isOld}
-            search={<SearchForm label="Group, id or method" value={text} onSearch={onSearch} />}
-            {...{ overview, problems, countedMs, methods }}
-          >
+          <Queues isStale={isOld} {...{ overview, problems, countedMs, methods, search }}>
             {view.canViewPayloads && <FailingGroups {...{ overview, changes }} />}
           </Queues>
           {text !== '' && <SearchResults key={changes} {...{ text, methods, view }} />}
-          {(query.has('state') || !hasOnly(filterOf(query))) && (
+          {/* A search replaces the list, whose actions would cover more than was searched for. */}
+          {text === '' && (query.has('state') || !hasOnly(filterOf(query))) && (
             <JobBrowser {...{ overview, methods, changes, onChange, view }} />
           )}
           <JobErrors overview={overview} view={view} />

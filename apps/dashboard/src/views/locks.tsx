@@ -1,6 +1,7 @@
 import type { LockReport } from '@nodosum/admin/internal'
-import { useEffect, useState } from 'preact/hooks'
+import { useState } from 'preact/hooks'
 import { usePolled } from '../live/polled.ts'
+import { FilterInput } from '../parts/filter-input.tsx'
 import { Sentence } from '../parts/node-name.tsx'
 import { Section } from '../parts/section.tsx'
 import { Banner } from '../sections/banner.tsx'
@@ -43,7 +44,14 @@ export function LocksView({ report: { nodes }, query, mayOperate }: ViewProps) {
             }}
           />
         )}
-        <FindLock search={search} />
+        <FilterInput
+          class="find-lock"
+          aria-label="Find a lock by name"
+          placeholder="Find a lock by name"
+          maxLength={256}
+          value={search}
+          hashOf={(text) => `#locks?${new URLSearchParams({ search: text })}`}
+        />
       </ViewLead>
       {data !== null && (
         <div class={error === null ? undefined : 'is-old'}>
@@ -55,24 +63,6 @@ export function LocksView({ report: { nodes }, query, mayOperate }: ViewProps) {
         <RevokeLock lock={revoking} onRevoked={polled.reload} onClose={() => setRevoking(null)} />
       )}
     </>
-  )
-}
-
-function FindLock({ search }: { search: string }) {
-  const [typed, setTyped] = useState(search)
-  useEffect(() => setTyped(search), [search])
-  return (
-    <input
-      class="find-lock"
-      aria-label="Find a lock by name"
-      placeholder="Find a lock by name"
-      maxLength={256}
-      value={typed}
-      onInput={({ currentTarget }) => setTyped(currentTarget.value)}
-      onChange={({ currentTarget: { value } }) => {
-        location.hash = `locks?${new URLSearchParams({ search: value })}`
-      }}
-    />
   )
 }
 

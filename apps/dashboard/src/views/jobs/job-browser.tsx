@@ -1,7 +1,15 @@
 import type { JobMethods } from '@nodosum/admin'
 import type { JobOverview } from '@nodosum/admin/internal'
-import { useEffect } from 'preact/hooks'
-import { filterOf, hasOnly, type JobFilter, type Tab, tabs } from '../../live/job-filter.ts'
+import { useEffect, useLayoutEffect } from 'preact/hooks'
+import {
+  filterOf,
+  hasOnly,
+  hasValidTimes,
+  type JobFilter,
+  type Tab,
+  tabs,
+} from '../../live/job-filter.ts'
+import { wasTyped } from '../../live/navigation.ts'
 import { Section } from '../../parts/section.tsx'
 import { firstState, queueName } from '../../summaries/jobs.ts'
 import type { ViewProps } from '../view.tsx'
@@ -39,11 +47,11 @@ export function JobBrowser({ overview, methods, changes, onChange, view }: JobBr
   const wanted = tabs.find((tab) => tab === view.query.get('state'))
   const state = wanted ?? firstTab(filter, overview)
   // The choice goes into the URL, so that the tab does not change as the counts do.
-  useEffect(() => {
+  useLayoutEffect(() => {
     if (wanted === undefined) location.replace(jobsHash({ state }, view.query))
   }, [wanted, application])
   useEffect(() => {
-    document.getElementById(id)?.scrollIntoView({ block: 'nearest' })
+    if (!wasTyped()) document.getElementById(id)?.scrollIntoView({ block: 'nearest' })
   }, [application, group, state])
   const queue = application === undefined ? null : { application, method }
   const name = queue && queueName(queue)
@@ -78,11 +86,15 @@ export function JobBrowser({ overview, methods, changes, onChange, view }: JobBr
       <JobFilters queues={[...overview.applications, ...methods]} {...{ filter, state, view }} />
       <JobTabs {...{ filter, state, overview, changes }} />
       {/* The key discards the cursor, the selection and any open confirmation of another filter. */}
-      <JobList
-        key={jobsHash({ ...filter, state })}
-        recent={state === 'completed' && isWholeQueue ? recent : []}
-        {...{ filter, state, changes, onChange, view }}
-      />
+      {hasValidTimes(filter) ? (
+        <JobList
+          key={jobsHash({ ...filter, state })}
+          recent={state === 'completed' && isWholeQueue ? recent : []}
+          {...{ filter, state, changes, onChange, view }}
+        />
+      ) : (
+        <p>Complete or clear the time to see the jobs.</p>
+      )}
     </Section>
   )
 }

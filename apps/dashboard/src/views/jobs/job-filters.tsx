@@ -1,11 +1,15 @@
-import { useLayoutEffect, useState } from 'preact/hooks'
+import type { ComponentChildren } from 'preact'
+import { useLayoutEffect, useRef } from 'preact/hooks'
 import { hasOnly, type JobFilter, minuteOf, type Tab } from '../../live/job-filter.ts'
 import type { Queue } from '../../live/jobs.ts'
+import { navigate } from '../../live/navigation.ts'
+import { FilterInput, type FilterInputProps } from '../../parts/filter-input.tsx'
 import { queueName } from '../../summaries/jobs.ts'
 import type { ViewProps } from '../view.tsx'
 import { jobsHash } from './jobs-hash.ts'
 
 const dayMs = 86_400_000
+const incomplete = 'incomplete'
 const textFields = [
   ['group', 'Group'],
   ['scheduleId', 'Schedule'],
@@ -25,9 +29,8 @@ interface JobFiltersProps {
 
 /** The fields that narrow the list. Each change goes into the URL. */
 export function JobFilters({ filter, state, queues, view }: JobFiltersProps) {
-  const set = (change: JobFilter): void => {
-    location.hash = jobsHash({ ...filter, ...change, state })
-  }
+  const hashOf = (change: JobFilter): string => jobsHash({ ...filter, ...change, state })
+  const set = (change: JobFilter): void => navigate(hashOf(change))
   const { application, method } = filter
   const current = application === undefined ? [] : [{ application, method }]
   const hasEnded = ['dead', 'completed', 'cancelled'].includes(state)
@@ -37,12 +40,13 @@ export function JobFilters({ filter, state, queues, view }: JobFiltersProps) {
       {textFields.map(
         ([name, label]) =>
           (view.canViewPayloads || name === 'id' || filter[name]) && (
-            <Field
-              key={name}
-              label={label}
-              value={filter[name] ?? ''}
-              onCommit={(text) => set({ [name]: text.trim() })}
-            />
+            <Labelled key={name} label={label}>
+              <FilterInput
+                placeholder="Any"
+                value={filter[name] ?? ''}
+                hashOf={(text) => hashOf({ [name]: text })}
+              />
+            </Labelled>
           ),
       )}
       <Choice
@@ -52,18 +56,32 @@ export function JobFilters({ filter, state, queues, view }: JobFiltersProps) {
       />
       {(filter.sinceMs || filter.untilMs) &&
         timeFields.map(([name, label]) => (
-          <Field
-            isTime
-            key={name}
-            label={label}
-            value={minuteOf(filter[name])}
-            onCommit={(time) => set({ [name]: time && String(Date.parse(`${time}Z`)) })}
-          />
+          <Labelled key={name} label={label} isWide>
+            <TimeInput value={filter[name] ?? ''} hashOf={(ms) => hashOf({ [name]: ms })} />
+          </Labelled>
         ))}
       {!hasOnly(filter, 'application') && (
         <a href={jobsHash({ application, state })}>Clear filters</a>
       )}
     </div>
+  )
+}
+
+function Labelled({
+  label,
+  isWide,
+  children,
+}: {
+  label: string
+  isWide?: true
+  children: ComponentChildren
+}) {
+  return (
+    // biome-ignore lint/a11y/noLabelWithoutControl: the control is among the children
+    <label class={isWide && 'time'}>
+      <small>{label}</small>
+      {children}
+    </label>
   )
 }
 
@@ -109,8 +127,7 @@ function Choice({ label, choices, filter, set }: ChoiceProps) {
     (name) => jobsHash({ ...filter, ...choices.get(name) }) === jobsHash(filter),
   )
   return (
-    <label>
-      <small>{label}</small>
+    <Labelled label={label}>
       <select
         class="button"
         value={chosen ?? ''}
@@ -123,37 +140,34 @@ function Choice({ label, choices, filter, set }: ChoiceProps) {
         ))}
         {chosen === undefined && <option value="">Custom</option>}
       </select>
-    </label>
+    </Labelled>
   )
 }
 
-interface FieldProps {
-  readonly label: string
-  readonly value: string
-  readonly isTime?: true
-  readonly onCommit: (text: string) => void
-}
-
-/** Commits on Enter or when it loses the focus, because each list is a query of the store. */
-function Field({ label, value, isTime, onCommit }: FieldProps) {
-  const [typed, setTyped] = useState(value)
-  useLayoutEffect(() => setTyped(value), [value])
-  const commit = ({ value: text }: HTMLInputElement): void => {
-    if (text !== value) onCommit(text)
+/** A time in Unix milliseconds. The browser reports a partly typed one as empty, which would mean any time. */
+function TimeInput({ value, hashOf }: FilterInputProps) {
+  const field = useRef<HTMLInputElement>(null)
+  const minute = value && minuteOf(value)
+  useLayoutEffect(() => {
+    const input = field.current
+    if (input === null || value === incomplete) return
+    if (input.value !== minute || input.validity.badInput) input.value = minute
+  }, [value, minute])
+  const apply = ({ currentTarget: input }: { currentTarget: HTMLInputElement }): void => {
+    const shown = input.validity.badInput ? incomplete : input.value
+    if (shown === (value === incomplete ? value : minute)) return
+    const ms = input.value && String(Date.parse(`${input.value}Z`))
+    navigate(hashOf(shown === incomplete ? shown : ms), input)
   }
+  // No input event marks the step between empty and partly typed.
   return (
-    <label class={isTime && 'time'}>
-      <small>{label}</small>
-      <input
-        {...(isTime ? { type: 'datetime-local', max: '9999-12-31T23:59' } : { placeholder: 'Any' })}
-        autocomplete="off"
-        autocapitalize="off"
-        spellcheck={false}
-        value={typed}
-        onInput={({ currentTarget }) => setTyped(currentTarget.value)}
-        onBlur={({ currentTarget }) => commit(currentTarget)}
-        onKeyDown={({ key, currentTarget }) => key === 'Enter' && commit(currentTarget)}
-      />
-    </label>
+    <input
+      ref={field}
+      type="datetime-local"
+      max="9999-12-31T23:59"
+      onInput={apply}
+      onKeyUp={apply}
+      onBlur={apply}
+    />
   )
 }

@@ -1,5 +1,5 @@
 import type { JobPage } from '@nodosum/admin'
-import { useState } from 'preact/hooks'
+import { useLayoutEffect, useState } from 'preact/hooks'
 import { age, count, text } from '../../format/quantities.ts'
 import { clock } from '../../format/times.ts'
 import { hasOnly, isKept, type JobFilter, type Tab } from '../../live/job-filter.ts'
@@ -45,6 +45,8 @@ export function JobList({ filter, state, recent, changes, onChange, view }: JobL
   const polled = useStoreQuery<JobPage<Job>>(path, changes)
   const { data, atMs, error } = polled
   const [ids, select] = useState<readonly string[]>([])
+  // A confirmation holds the jobs that were selected when it opened.
+  useLayoutEffect(action.withdraw, [ids, path])
   const isNarrowed = !hasOnly(filter, 'application', 'method')
   const { jobs = [], next = null, missing = [] } = data ?? {}
   const selected = jobs.filter(({ messageId }) => ids.includes(messageId))

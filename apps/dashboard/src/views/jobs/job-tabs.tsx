@@ -51,9 +51,12 @@ function Tabs({ filter, state, counts }: JobTabsProps & { counts: readonly Count
           aria-current={tab === state ? 'true' : undefined}
         >
           {capital(tab)}{' '}
-          {counts && !isKept(tab) && (
+          {!isKept(tab) && (
             <b>
-              {count(sum(counts.map((one) => (tab === 'unfinished' ? unfinished(one) : one[tab]))))}
+              {counts &&
+                count(
+                  sum(counts.map((one) => (tab === 'unfinished' ? unfinished(one) : one[tab]))),
+                )}
             </b>
           )}
         </a>

@@ -1,6 +1,7 @@
 import type { JobMatches, JobMethods } from '@nodosum/admin'
 import { useEffect } from 'preact/hooks'
 import { list, plural } from '../../format/names.ts'
+import { wasTyped } from '../../live/navigation.ts'
 import { once, usePolled } from '../../live/polled.ts'
 import { useRowLimit } from '../../parts/row-limit.tsx'
 import { Section } from '../../parts/section.tsx'
@@ -22,9 +23,8 @@ interface SearchResultsProps {
 /** The jobs whose id, group or schedule is the text, and the methods whose name contains it. */
 export function SearchResults({ text, methods, view }: SearchResultsProps) {
   const { query } = view
-  const terms = { id: text, application: query.get('application'), method: query.get('method') }
   const polled = usePolled<JobMatches>(
-    withQuery('job-search', { ...terms, related: 'true', previews: 'true' }),
+    withQuery('job-search', { id: text, related: 'true', previews: 'true' }),
     once,
   )
   const { jobs = [], incomplete = [], missing = [], isRestricted, hasMore } = polled.data ?? {}
@@ -45,7 +45,7 @@ export function SearchResults({ text, methods, view }: SearchResultsProps) {
   ]
   const { shown, more } = useRowLimit(lists)
   useEffect(() => {
-    document.getElementById(sectionId)?.scrollIntoView({ block: 'nearest' })
+    if (!wasTyped()) document.getElementById(sectionId)?.scrollIntoView({ block: 'nearest' })
   }, [polled.data])
   const found = [
     jobs.length > 0 && plural(jobs.length, 'job'),

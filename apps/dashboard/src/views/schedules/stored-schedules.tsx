@@ -29,9 +29,6 @@ interface StoredSchedulesProps {
 export function StoredSchedules({ view, onPage }: StoredSchedulesProps) {
   const { query, canViewPayloads } = view
   const application = query.get('application')
-  const onSearch = (find: string): void => {
-    location.hash = withQuery('#schedules', { find: find.trim() }, query)
-  }
   const only = application
     ? ` Only those of ${queueName({ application, method: query.get('method') })} are shown.`
     : ''
@@ -46,7 +43,7 @@ export function StoredSchedules({ view, onPage }: StoredSchedulesProps) {
             <SearchForm
               label="Schedule id or method"
               value={query.get('find') ?? ''}
-              onSearch={onSearch}
+              hashOf={(find) => withQuery('#schedules', { find }, query)}
             />
             {query.size > 0 && (
               <p>
