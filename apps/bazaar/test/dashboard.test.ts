@@ -70,7 +70,7 @@ it('shows the failed node within 15 s, then no unknown outcomes, and drains anot
   // The demo restarts the process.
   await waitForVerdict(page, {
     healthy: 4,
-    findings: [/^bazaar-2 has recovered.*no call to it is known to be lost/],
+    findings: [/^bazaar-2 has recovered.*(no call to it is known to be lost|failed or timed out)/],
   })
   await page.locator('#events').getByText('bazaar-2 declared failed').waitFor()
 

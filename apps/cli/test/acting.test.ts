@@ -90,6 +90,7 @@ test('names the jobs and state entries that a drain could not hand over', async 
     'shop-1 has drained',
     'Jobs that wait until a node starts with its data directory: 1',
     'State entries that no other node took over: 1',
+    'No other node accepts work for carts',
   ])
   expect(code).toBe(1)
 })

@@ -356,7 +356,7 @@ export class FakeCluster {
       nodeId,
       bootId: this.node(nodeId).bootId,
       state: this.states.get(nodeId) ?? 'left',
-      addresses: [{ host: '10.0.0.1', udpPort: 6_969 }],
+      addresses: [{ host: `${nodeId}.internal`, udpPort: 6_969 }],
       tags: {},
       applications: ['orders'],
       ...this.node(nodeId).memberOverrides,

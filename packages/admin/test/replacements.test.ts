@@ -162,3 +162,24 @@ it('does not grow with a thousand replacements, and names no former member', asy
   expect(JSON.stringify(last.report)).not.toContain('pod-')
   expect(JSON.stringify(last.report).length).toBeLessThan(1.1 * JSON.stringify(first.report).length)
 })
+
+it('reports a drained last node of an application until another starts or it stops', async () => {
+  const drain = (name: string) => {
+    cluster.node(name).memberOverrides = { applications: ['mail'] }
+    cluster.states.set(name, 'draining')
+  }
+  const problems = async () => (await report()).verdict.problems.map(({ title }) => title)
+  cluster.node('a').service.watch.watch(() => undefined)
+  drain('c')
+  expect(await problems()).toEqual(['No node accepts work for mail'])
+  await cluster.pass(300)
+  expect(await problems()).toEqual(['No node accepts work for mail'])
+  cluster.add('d').memberOverrides = { applications: ['mail'] }
+  expect(await problems()).toEqual(['c takes no work'])
+  cluster.states.set('c', 'left')
+  expect(await problems()).toEqual([])
+  drain('d')
+  expect(await problems()).toEqual(['No node accepts work for mail'])
+  cluster.states.set('d', 'left')
+  expect(await problems()).toEqual([])
+})

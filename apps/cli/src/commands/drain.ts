@@ -17,6 +17,8 @@ interface Flags extends AdminFlags {
   readonly wait: boolean
 }
 
+type DrainResult = DrainProgress & Pick<ClusterReport['nodes'][string], 'lastFor'>
+
 export function drain(program: Command): void {
   adminCommand(program, {
     usage: 'drain [node]',
@@ -62,7 +64,7 @@ export async function drained(
   client: AdminClient,
   node: string,
   signal: AbortSignal = new AbortController().signal,
-): Promise<DrainProgress> {
+): Promise<DrainResult> {
   let reports = 0
   let reportsWithoutDrain = 0
   for await (const { nodes } of reportsUntilSilence(client, signal)) {
@@ -72,7 +74,8 @@ export async function drained(
     if (row?.state === 'left') return { left: 0, ...row.drain, isOver: true }
     if (row?.state === 'failed') throw new Failure('failed', `${node} failed while draining`)
     // The row of a silent node may be as old as the first report.
-    if (row?.isAnswering && row.drain?.isOver) return row.drain
+    if (row?.isAnswering && row.drain?.isOver)
+      return { ...row.drain, ...(row.lastFor && { lastFor: row.lastFor }) }
     if (row?.drain != null) progress(`${node} is draining: ${row.drain.left} in flight`)
     const showsNoDrain = row === undefined || (row.isAnswering && row.drain == null)
     reportsWithoutDrain = showsNoDrain ? reportsWithoutDrain + 1 : 0
@@ -102,12 +105,13 @@ async function* reportsUntilSilence(
   }
 }
 
-function textOf(node: string, { left, stranded, stateLost }: DrainProgress): string {
+function textOf(node: string, { left, stranded, stateLost, lastFor }: DrainResult): string {
   const notes: string[] = []
   if (stranded !== undefined)
     notes.push(`Jobs that wait until a node starts with its data directory: ${stranded}`)
   if (stateLost !== undefined)
     notes.push(`State entries that no other node took over: ${stateLost}`)
+  if (lastFor !== undefined) notes.push(`No other node accepts work for ${lastFor.join(', ')}`)
   if (left === 0 && notes.length === 0) return `${node} has drained and can be stopped`
   const timedOut = `Drain of ${node} timed out with ${left} requests, messages, jobs or streams still in flight`
   return [left === 0 ? `${node} has drained` : timedOut, ...notes].join('. ')

@@ -8,6 +8,8 @@ interface ConfirmedActionProps {
   readonly title: string
   /** Explains the effect of the action. */
   readonly text: string
+  /** The harm that the action would do now. */
+  readonly warning?: string | undefined
   /** Shown once the request has succeeded. */
   readonly done?: string
   readonly act: () => Promise<unknown>
@@ -19,6 +21,7 @@ export function ConfirmedAction({
   verb,
   title,
   text,
+  warning,
   done = 'Requested. The state above updates once it starts.',
   act,
 }: ConfirmedActionProps) {
@@ -41,7 +44,10 @@ export function ConfirmedAction({
   return (
     <div class="confirmed-action">
       <h3 id={`${id}-title`}>{title}</h3>
-      <p id={`${id}-text`}>{text}</p>
+      <p id={`${id}-text`}>
+        {warning !== undefined && <b class="failed">{warning} </b>}
+        {text}
+      </p>
       <p class="user-text">
         To confirm, type <b>{name}</b>.
       </p>

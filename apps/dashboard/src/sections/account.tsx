@@ -17,12 +17,13 @@ export function Account({ account }: { account: AccountTotals }) {
   return (
     <div class="account" id="account">
       <div class="figure">
-        <h3>Lost</h3>
+        <h3>Unknown outcomes</h3>
         <b class={unknownNew > 0 ? 'failed' : undefined}>
           {count(unknownNew)}
           <span class="unit">{'\u00a0in 15\u00a0min'}</span>
         </b>
         <small>{accountSummary(account)}</small>
+        <small>requests that timed out count as expired</small>
         <small>jobs count only when completed</small>
         {ended.length > 0 && <small>includes the last stats of {list(ended)}</small>}
       </div>

@@ -5,7 +5,7 @@ import { Amount, Count, Rate } from '../parts/amount.tsx'
 import { Name } from '../parts/node-name.tsx'
 import { useRowLimit } from '../parts/row-limit.tsx'
 import { Section } from '../parts/section.tsx'
-import { applicationsSummary, userApplications } from '../summaries/applications.ts'
+import { applicationsSummary, isDrained, userApplications } from '../summaries/applications.ts'
 
 /** The applications, with their nodes, rates and queues. */
 export function Applications({
@@ -49,7 +49,7 @@ export function Applications({
             </thead>
             <tbody>
               {shown.map(([name, row]) => (
-                <Row key={name} {...{ name, row, hasRequests }} />
+                <Row key={name} {...{ name, row, report, hasRequests }} />
               ))}
             </tbody>
           </table>
@@ -63,10 +63,11 @@ export function Applications({
 interface RowProps {
   readonly name: string
   readonly row: ApplicationRow
+  readonly report: ClusterReport
   readonly hasRequests: boolean
 }
 
-function Row({ name, row, hasRequests }: RowProps) {
+function Row({ name, row, report, hasRequests }: RowProps) {
   const { nodes, requestsPerS, messagesPerS, p99Ms, waiting, failed, budgetUsed } = row
   return (
     <tr>
@@ -77,6 +78,7 @@ function Row({ name, row, hasRequests }: RowProps) {
       </td>
       <td title={list(nodes, 20)}>
         {nodes.length === 0 ? <span class="doubt">no node</span> : plural(nodes.length, 'node')}
+        {isDrained(row, report) && <span class="doubt">, draining</span>}
       </td>
       {hasRequests && (
         <td class="number">

@@ -29,6 +29,7 @@ export function Events({ report, timeline, failures, loadOlder }: EventsProps) {
   const newestFirst = timeline.toReversed()
   const shown = newestFirst.slice(0, rowsMax)
   const hidden = newestFirst.length - shown.length
+  const summary = eventsSummary(timeline, failures, report.atMs, loadOlder !== null)
   const last = failures.at(-1)
   const showMore = async (): Promise<void> => {
     setRowsMax(rowsMax + rowsAtOnce)
@@ -38,7 +39,7 @@ export function Events({ report, timeline, failures, loadOlder }: EventsProps) {
     <Section
       id="events"
       title="Events"
-      summary={<Sentence text={eventsSummary(timeline, failures, report.atMs)} names={names} />}
+      summary={<Sentence text={summary} names={names} />}
       note={<p class="small soft">Times are UTC, as in the logs.</p>}
     >
       {last !== undefined && last.failedAtMs > last.stoppedAtMs && <Steps failure={last} />}

@@ -5,6 +5,7 @@ import { Amount, Count, Rate } from '../parts/amount.tsx'
 import { Section } from '../parts/section.tsx'
 import { type StatsColumn, StatsTable } from '../parts/stats-table.tsx'
 import { type StateRow, stateSummary } from '../summaries/keyed-state.ts'
+import { withGaps } from '../summaries/notices.ts'
 
 const columns: readonly StatsColumn<StateRow>[] = [
   { title: 'Keys', cell: (row) => <Count of={row.entries} /> },
@@ -38,7 +39,7 @@ export function KeyedState({ report }: { report: ClusterReport }) {
     <Section
       id="state"
       title="State per key"
-      summary={stateSummary(rows)}
+      summary={withGaps(stateSummary(rows), report)}
       note={<p class="small soft">Counted on the responding nodes since they started.</p>}
     >
       <StatsTable nameTitle="Application" columns={columns} rows={rows} />

@@ -9,6 +9,7 @@ import { Name, NodeName, Sentence } from '../parts/node-name.tsx'
 import { useRowLimit } from '../parts/row-limit.tsx'
 import { Section } from '../parts/section.tsx'
 import { linksSummary } from '../summaries/links.ts'
+import { withGaps } from '../summaries/notices.ts'
 import { Hubs } from './hubs.tsx'
 
 /** Maximum number of nodes for which the matrix cells show their values. */
@@ -27,7 +28,7 @@ const hubMark = 'H'
 export function Links({ report }: { report: ClusterReport }) {
   const matrix = linkMatrix(report)
   return (
-    <Section id="links" title="Links" summary={linksSummary(report)}>
+    <Section id="links" title="Links" summary={withGaps(linksSummary(report), report)}>
       <div class="beside">
         <LinkTable matrix={matrix} nodes={report.nodes} />
         <ProblemLinks report={report} />

@@ -3,7 +3,7 @@ import type { ResourceUsage } from '@nodosum/admin/internal'
 import { useEffect, useRef } from 'preact/hooks'
 import { type Member, membersOf, presentOf, processOf } from '../cluster/members.ts'
 import type { TimelineEvent } from '../cluster/timeline.ts'
-import { numeral, plural } from '../format/names.ts'
+import { list, numeral, plural } from '../format/names.ts'
 import { age, bytesOf, count, type Quantity, text } from '../format/quantities.ts'
 import { clock, date, moment } from '../format/times.ts'
 import { act, drain, removeMember, type Session, undrain } from '../live/admin-api.ts'
@@ -131,8 +131,8 @@ function Details({ member, report, timeline, session, isStale }: DetailsProps) {
 function Outlook({ member: { isGone, hasDataDirectory } }: { member: Member }) {
   return isGone && !hasDataDirectory ? (
     <>
-      <h3>Gone for good</h3>
-      <p>Its process has ended. Any new process with the same applications replaces it.</p>
+      <h3>Its process counts as ended</h3>
+      <p>Any new process with the same applications replaces it, under this name or another.</p>
     </>
   ) : (
     <>
@@ -220,7 +220,7 @@ function Past({ name, report, timeline }: Pick<NodeDrawerProps, 'name' | 'report
 }
 
 function Drain({ member, report }: { member: Member; report: ClusterReport }) {
-  const { name, running } = member
+  const { name, running, lastFor } = member
   const others = presentOf(membersOf(report)).filter(
     (one) => one.name !== name && one.state === 'alive',
   )
@@ -232,9 +232,14 @@ function Drain({ member, report }: { member: Member; report: ClusterReport }) {
     others.length === 0
       ? 'No other node is available.'
       : `${plural(others.length, 'node')} ${others.length === 1 ? 'remains' : 'remain'}.`
+  const warning =
+    lastFor === undefined
+      ? undefined
+      : `No other node accepts work for ${list(lastFor, lastFor.length)}: after this drain, requests fail with NO_TARGET and jobs wait.`
   return (
     <ConfirmedAction
       name={name}
+      warning={warning}
       verb="Drain"
       title={`Drain ${name}`}
       text={`The node rejects new work, finishes in-flight work${now} and hands over its keys. ${rest} The process keeps running until you stop it.`}

@@ -6,6 +6,7 @@ import { Bar } from '../parts/bar.tsx'
 import { Name, Sentence } from '../parts/node-name.tsx'
 import { useRowLimit } from '../parts/row-limit.tsx'
 import { Section } from '../parts/section.tsx'
+import { withGaps } from '../summaries/notices.ts'
 import { requestsSummary } from '../summaries/requests.ts'
 
 const slowestAtOnce = 8
@@ -14,7 +15,7 @@ const slowestAtOnce = 8
 export function Requests({ report }: { report: ClusterReport }) {
   const { slowest, running } = report
   return (
-    <Section id="requests" title="Requests" summary={requestsSummary(report)}>
+    <Section id="requests" title="Requests" summary={withGaps(requestsSummary(report), report)}>
       <div class={slowest.length > 0 ? 'two' : undefined}>
         {slowest.length > 0 && <Slowest requests={slowest} report={report} />}
         {running.length > 0 && <Running rows={running} />}

@@ -3,6 +3,7 @@ import { byName, list, plural } from '../format/names.ts'
 import { Count, Rate } from '../parts/amount.tsx'
 import { Section } from '../parts/section.tsx'
 import { type StatsColumn, StatsTable } from '../parts/stats-table.tsx'
+import { withGaps } from '../summaries/notices.ts'
 import { countGaps, mayHaveMissed, type TopicRow, topicsSummary } from '../summaries/topics.ts'
 
 const columns: readonly StatsColumn<TopicRow>[] = [
@@ -51,7 +52,7 @@ export function Topics({ report }: { report: ClusterReport }) {
     <Section
       id="topics"
       title="Topics"
-      summary={topicsSummary(rows)}
+      summary={withGaps(topicsSummary(rows), report)}
       note={<p class="small soft">Counted on the responding nodes since they started.</p>}
     >
       <StatsTable nameTitle="Topic" columns={columns} rows={rows} />

@@ -1,7 +1,7 @@
 import type { Account } from '@nodosum/admin'
 import { list, plural } from '../format/names.ts'
 
-/** Explains the count of lost messages, and names the nodes missing from the totals. */
+/** Explains the count of unknown outcomes, and names the nodes missing from the totals. */
 export function accountSummary({ unknownNew, missing, incomplete, forgotten }: Account): string {
   const crashed = forgotten ? [plural(forgotten, 'former member'), ...incomplete] : incomplete
   const withoutLoss =
@@ -11,6 +11,6 @@ export function accountSummary({ unknownNew, missing, incomplete, forgotten }: A
   const outcome =
     unknownNew === 0
       ? withoutLoss
-      : `${unknownNew === 1 ? 'its outcome is' : 'their outcomes are'} unknown`
+      : `${unknownNew === 1 ? 'it' : 'they'} may or may not have been handled`
   return missing.length === 0 ? outcome : `${outcome}; excluding ${list(missing)}`
 }

@@ -10,8 +10,12 @@ export function userApplications({ applications }: Report): [string, Application
   return Object.entries(applications).filter(([name]) => !isSchedule(name))
 }
 
+export function isDrained(row: ApplicationRow, { nodes }: Pick<ClusterReport, 'nodes'>): boolean {
+  return row.nodes.length > 0 && row.nodes.every((node) => nodes[node]?.state === 'draining')
+}
+
 /** Summarizes the applications: `All six are running.` */
-export function applicationsSummary(report: Report): string {
+export function applicationsSummary(report: Report & Pick<ClusterReport, 'nodes'>): string {
   const all = userApplications(report)
   if (all.length === 0) {
     const counts = {
@@ -29,9 +33,14 @@ export function applicationsSummary(report: Report): string {
     worst !== undefined && worst[1].budgetUsed >= 0.5
       ? ` ${worst[0]} has used ${text(share(worst[1].budgetUsed))} of its error budget.`
       : ''
-  if (unserved.length > 0) {
-    return `${list(unserved)} ${unserved.length === 1 ? 'is' : 'are'} not running on any node.${budget}`
-  }
+  const drained = all.filter(([, row]) => isDrained(row, report)).map(([name]) => name)
+  const gaps = [
+    unserved.length > 0 &&
+      `${list(unserved)} ${unserved.length === 1 ? 'is' : 'are'} not running on any node.`,
+    drained.length > 0 &&
+      `${list(drained)} ${drained.length === 1 ? 'runs' : 'run'} only on draining nodes.`,
+  ].filter(Boolean)
+  if (gaps.length > 0) return gaps.join(' ') + budget
   const served =
     all.length === 1 ? `${all[0]?.[0]} is running` : `All ${numeral(all.length)} are running`
   return `${served}.${budget}`

@@ -1,4 +1,5 @@
 import type { Failure, TimelineEvent } from '../cluster/timeline.ts'
+import { plural } from '../format/names.ts'
 import { duration, text } from '../format/quantities.ts'
 
 /** The window of the summary, matching the history that nodes retain. */
@@ -9,6 +10,7 @@ export function eventsSummary(
   timeline: readonly TimelineEvent[],
   failures: readonly Failure[],
   nowMs: number,
+  hasOlder = false,
 ): string {
   const failure = failures.at(-1)
   if (failure !== undefined && nowMs - failure.failedAtMs <= recentMs) {
@@ -26,5 +28,7 @@ export function eventsSummary(
   }
   const recent = timeline.filter(({ atMs }) => nowMs - atMs <= recentMs).length
   if (recent === 0) return 'No events in the last 15\u00a0min.'
+  if (hasOlder && recent === timeline.length)
+    return `No node failed in the last ${plural(recent, 'event')}.`
   return `No node failed in the last 15\u00a0min.`
 }

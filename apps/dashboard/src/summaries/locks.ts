@@ -22,7 +22,8 @@ export function isComplete({ backend, unknown, failing, isTruncated }: LockRepor
 
 /** The worst finding, with its cause or its remedy. */
 export function locksLead(report: LockReport, search: string): { title: string; text: string } {
-  const { backend, failing, unknown, locks, held } = report
+  const { backend, failing, unknown, locks, held, isTruncated } = report
+  const atLeast = isTruncated ? 'at least ' : ''
   if (backend?.problem && backend.store === null && backend.voters.length === 0) {
     return { title: 'Locks may be unavailable', text: `${capital(backend.problem)}.` }
   }
@@ -37,7 +38,9 @@ export function locksLead(report: LockReport, search: string): { title: string; 
   }
   const stopped = locks.filter((lock) => isSingleton(lock) && (lock.problem || !lock.holder))
   if (stopped.length > 0) {
-    const title = `${plural(stopped.length, 'singleton')} ${stopped.length === 1 ? 'needs' : 'need'} attention`
+    const title = capital(
+      `${atLeast}${plural(stopped.length, 'singleton')} ${stopped.length === 1 ? 'needs' : 'need'} attention`,
+    )
     return { title, text: `Failing, or without a known leader: ${list(stopped.map(lockTitle))}.` }
   }
   const noun = search === '' ? 'lock' : 'matching lock'
@@ -51,7 +54,7 @@ export function locksLead(report: LockReport, search: string): { title: string; 
     return { title: 'Locks are not set up', text }
   }
   const leaders = locks.filter(isSingleton).length
-  const share = leaders === 0 ? '' : `This includes ${plural(leaders, 'singleton')}. `
+  const share = leaders === 0 ? '' : `This includes ${atLeast}${plural(leaders, 'singleton')}. `
   return {
     title: held === 0 ? `No ${noun} is held` : counted,
     text: share + backendSummary(backend),
@@ -83,11 +86,13 @@ export function backendSummary(backend: NonNullable<LockReport['backend']>): str
   return `${voters.length - absent.length} of ${plural(voters.length, 'voter')} can vote. ${margin}`
 }
 
-export function waitersSummary(locks: readonly Lock[]): string {
+/** @param isTruncated whether there are more locks than these */
+export function waitersSummary(locks: readonly Lock[], isTruncated = false): string {
   const contended = locks.filter(({ waiters }) => waiters > 0)
   const callers = contended.reduce((sum, { waiters }) => sum + waiters, 0)
   if (callers === 0) return 'No node reports a waiting caller.'
-  return `${plural(callers, 'caller')} ${callers === 1 ? 'is' : 'are'} waiting for ${plural(contended.length, 'lock')}.`
+  const noun = isTruncated ? 'listed lock' : 'lock'
+  return `${plural(callers, 'caller')} ${callers === 1 ? 'is' : 'are'} waiting for ${plural(contended.length, noun)}.`
 }
 
 /** Groups nodes by reason, so that an outage of 100 nodes takes one line. */

@@ -29,6 +29,11 @@ export function silenceNotice({
   }
 }
 
+/** Adds to a summary which nodes it does not cover. */
+export function withGaps(summary: string, { silent }: Pick<ClusterReport, 'silent'>): string {
+  return silent.length === 0 ? summary : `${summary} There is no report from ${list(silent)}.`
+}
+
 export interface Connection {
   readonly isOpen: boolean
   readonly ageS: number

@@ -89,7 +89,7 @@ function LockSections({
       <Section
         id="held"
         title="Locks"
-        summary={locks.length === 0 ? none : waitersSummary(locks)}
+        summary={locks.length === 0 ? none : waitersSummary(locks, isTruncated)}
         note={isTruncated && <p class="small soft">{limit}</p>}
       >
         <LockTable head={['Lock', 'Holder', 'Waiters']} {...{ locks, nodes, atMs, onRevoke }} />
@@ -100,7 +100,7 @@ function LockSections({
         summary={
           singletons.length === 0
             ? none
-            : `${leaders} of ${singletons.length} ${leaders === 1 ? 'has' : 'have'} a confirmed leader.`
+            : `${leaders} of ${singletons.length}${isTruncated ? ' listed' : ''} ${leaders === 1 ? 'has' : 'have'} a confirmed leader.`
         }
       >
         <LockTable

@@ -32,3 +32,8 @@ it('does not call the lock file of the development profile a database', () => {
   )
   expect(summary('PostgreSQL')).toBe('The database is responding.')
 })
+
+it('does not count the singletons of a truncated list as all', () => {
+  expect(locksLead({ ...healthy, isTruncated: true }, '').text).toMatch(/^This includes at least 1/)
+  expect(locksLead(healthy, '').text).toMatch(/^This includes 1/)
+})

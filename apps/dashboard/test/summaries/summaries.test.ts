@@ -1,7 +1,8 @@
 /** Each section starts with a summary that its data supports. */
-import type { ApplicationRow } from '@nodosum/admin'
+import type { ApplicationRow, ClusterReport } from '@nodosum/admin'
 import type { MemberState } from '@nodosum/admin/internal'
 import { describe, expect, it } from 'vitest'
+import type { TimelineEvent } from '../../src/cluster/timeline.ts'
 import { failuresIn, timelineOf } from '../../src/cluster/timeline.ts'
 import { accountSummary } from '../../src/summaries/account.ts'
 import { applicationsSummary } from '../../src/summaries/applications.ts'
@@ -14,6 +15,8 @@ import { requestsSummary } from '../../src/summaries/requests.ts'
 import { tabTitle } from '../../src/summaries/tab-title.ts'
 import { recordCluster, type Scene } from '../recorded-cluster.ts'
 import { overviewOf } from '../recorded-jobs.ts'
+
+type NodeRow = ClusterReport['nodes'][string]
 
 const reportOf = (scene: Scene, size = 6) => recordCluster(scene, size).report
 const plain = (words: string): string => words.replaceAll('\u00a0', ' ')
@@ -58,12 +61,19 @@ describe('the summary of', () => {
     const changed = (change: object) => ({
       applications: { ...well.applications, payments: { ...payments, ...change } },
       topics: {},
+      nodes: { ...well.nodes, last: { ...well.nodes['shop-1'], state: 'draining' } as NodeRow },
     })
+    expect(applicationsSummary(changed({ nodes: ['last'] }))).toBe(
+      'payments runs only on draining nodes.',
+    )
+    expect(applicationsSummary(changed({ nodes: ['last', 'shop-1'] }))).toBe(
+      'All four are running.',
+    )
     expect(applicationsSummary(changed({ nodes: [] }))).toBe('payments is not running on any node.')
     expect(plain(applicationsSummary(changed({ budgetUsed: 0.8 })))).toBe(
       'All four are running. payments has used 80 % of its error budget.',
     )
-    expect(applicationsSummary({ applications: {}, topics: {} })).toBe(
+    expect(applicationsSummary({ applications: {}, topics: {}, nodes: {} })).toBe(
       'No applications are running yet.',
     )
   })
@@ -104,6 +114,11 @@ describe('the summary of', () => {
     expect(eventsSummary([], [{ ...kill, suspectedAtMs: null }], 7_000)).toBe(
       'b was declared failed.',
     )
+    const joins = [1, 2].map((atMs) => ({ atMs }) as TimelineEvent)
+    expect(plain(eventsSummary(joins, [], 7_000, true))).toBe(
+      'No node failed in the last 2 events.',
+    )
+    expect(plain(eventsSummary(joins, [], 7_000))).toBe('No node failed in the last 15 min.')
   })
 
   it('the delivery totals reports unknown outcomes and missing nodes', () => {
@@ -111,7 +126,9 @@ describe('the summary of', () => {
     expect(accountSummary({ ...failed.account, incomplete: ['b'] })).toBe(
       'the last calls from b are unknown',
     )
-    expect(accountSummary(reportOf('lost messages').account)).toBe('their outcomes are unknown')
+    expect(accountSummary(reportOf('lost messages').account)).toBe(
+      'they may or may not have been handled',
+    )
     expect(accountSummary(reportOf('partial').account)).toMatch(/; excluding shop-4$/)
   })
 

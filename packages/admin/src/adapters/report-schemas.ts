@@ -41,6 +41,10 @@ export const nodeRow: z.ZodType<NodeRow> = z.object({
   process: z.object({ host: z.string(), pid: z.number() }).optional(),
   isGone: z.boolean().optional().describe('The process of this failed member has ended for good'),
   hasDataDirectory: z.boolean().optional().describe('This failed member may have jobs on its disk'),
+  lastFor: z
+    .array(z.string())
+    .optional()
+    .describe('Its applications for which no other node accepts work'),
   tags: z.record(z.string(), z.string()),
   version: z.string().nullable(),
   isAnswering: z.boolean(),

@@ -107,6 +107,8 @@ export interface NodeRow extends ProcessFacts {
   readonly checks: readonly CheckReport[]
   /** Null unless the node is draining. */
   readonly drain: DrainProgress | null
+  /** Its applications for which no other node accepts work. Absent if there are none. */
+  readonly lastFor?: readonly string[] | undefined
   /** Requests per second that this node sent and got replies to. */
   readonly requestsPerS: number | null
   readonly p99Ms: number | null

@@ -2,11 +2,13 @@ import type { ClusterEvent } from './cluster-report.ts'
 import { pluralize } from './format.ts'
 import { sumOf } from './samples.ts'
 
-/** The number of resent requests and unknown outcomes in a one-second interval. */
+/** The number of resent requests, failed calls and unknown outcomes in a one-second interval. */
 export interface DeliveryIncident {
   readonly atMs: number
   /** Requests that were resent. */
   readonly resent: number
+  /** Calls that timed out, were rejected, lost their outcome, or whose handler threw. */
+  readonly failed: number
   /** Messages and requests whose outcome became unknown. */
   readonly unknown: number
 }
@@ -28,7 +30,8 @@ export function sumIncidentsAround(
   )
   const resentAtMs = inWindow.filter(({ resent }) => resent > 0).map(({ atMs }) => atMs)
   const atMs = Math.max(failedAtMs, ...resentAtMs)
-  return { atMs, resent: sumOf(inWindow, 'resent'), unknown: sumOf(inWindow, 'unknown') }
+  const sum = (key: keyof DeliveryIncident): number => sumOf(inWindow, key)
+  return { atMs, resent: sum('resent'), failed: sum('failed'), unknown: sum('unknown') }
 }
 
 /** Creates a synthetic `requests.moved` event for each failed node whose requests were rerouted. */

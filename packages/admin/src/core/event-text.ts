@@ -15,7 +15,7 @@ const texts: Readonly<Record<string, ((peer: string) => string) | null>> = {
   'member.alive': (peer) => `${peer} is responding again`,
   'member.draining': (peer) => `${peer} is draining`,
   'member.failed': (peer) => `${peer} declared failed`,
-  'member.gone': (peer) => `${peer} is gone for good`,
+  'member.gone': (peer) => `the failed process of ${peer} counts as ended`,
   'member.joined': (peer) => `${peer} joined`,
   'member.left': (peer) => `${peer} left`,
   'member.restarted': (peer) => `${peer} restarted`,

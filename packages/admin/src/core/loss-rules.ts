@@ -73,7 +73,7 @@ function describeLostWork(
   node: string,
   failedAtMs: number,
 ): string {
-  const { resent } = sumIncidentsAround(incidents, failedAtMs)
+  const { resent, failed: failures } = sumIncidentsAround(incidents, failedAtMs)
   const moved = resent === 0 ? '' : `; ${pluralize(resent, 'request')} rerouted to other nodes`
   if (account.unknownNew > 0) return moved
   const gaps = new Set([...silent, ...account.missing, ...account.incomplete])
@@ -83,9 +83,12 @@ function describeLostWork(
     if (!isBack && (leftAtMs?.get(name) ?? Infinity) < failedAtMs - detectionMs) gaps.delete(name)
   }
   if (account.forgotten) gaps.add(pluralize(account.forgotten, 'former member'))
-  return gaps.size === 0
-    ? `${moved}; no call to it is known to be lost`
-    : `${moved}; the outcomes of calls from ${formatList([...gaps])} are unavailable`
+  // The samples do not say which node a call went to.
+  const harm =
+    failures === 0 ? '' : `; ${pluralize(failures, 'call')} failed or timed out around that time`
+  if (gaps.size > 0)
+    return `${moved}${harm}; the outcomes of calls from ${formatList([...gaps])} are unavailable`
+  return moved + (harm || '; no call to it is known to be lost')
 }
 
 function describeRemedy(node: string, row: NodeRow): string {

@@ -83,28 +83,28 @@ export function mergeProblems(nodes: ClusterReport['nodes']): readonly MergedPro
   }))
 }
 
-/** A drain is routine for each node, so only the cluster view shows that none is left to work. */
+/**
+ * A drain is routine for each node, so only the cluster view shows that none is left to work. The problem ends
+ * when the drained nodes stop, because their applications may have been removed on purpose.
+ */
 function drainProblems(nodes: ClusterReport['nodes']): readonly MergedProblem[] {
   const present = Object.entries(nodes).filter(([, row]) => isPresent(row))
-  if (present.length === 0 || present.some(([, { state }]) => state !== 'draining')) return []
-  const names = present.map(([node]) => node).toSorted()
-  const title = 'No node accepts work'
-  const detail = `${formatList(names)} ${names.length === 1 ? 'is' : 'are'} draining or drained`
-  const remedy = `Run "nodosum undrain ${names[0]}", or start another node.`
+  const draining = present.filter(([, { state }]) => state === 'draining')
+  const isAll = draining.length === present.length
+  const last = isAll ? draining : draining.filter(([, { lastFor }]) => lastFor !== undefined)
+  if (last.length === 0) return []
+  const names = last.map(([node]) => node).toSorted()
+  const applications = formatList([...new Set(last.flatMap(([, row]) => row.lastFor ?? []))].sort())
+  const title = `No node accepts work${isAll ? '' : ` for ${applications}`}`
+  const effect = isAll ? '' : ', so requests fail with NO_TARGET and jobs wait'
+  const detail = `${formatList(names)} ${names.length === 1 ? 'is' : 'are'} draining or drained${effect}`
+  const other = isAll ? 'another node' : `another node that runs ${applications}`
+  const remedy = `Run "nodosum undrain ${names[0]}", or start ${other}.`
   const text = `${title} (${detail})`
-  const sinceMs = Math.max(...present.map(([, row]) => row.sinceMs))
+  const sinceMs = Math.max(...last.map(([, row]) => row.sinceMs))
+  const severity = isAll ? 'critical' : 'major'
   return [
-    {
-      check: 'drain',
-      severity: 'critical',
-      peers: [],
-      reports: [],
-      title,
-      detail,
-      remedy,
-      text,
-      sinceMs,
-    },
+    { check: 'drain', severity, peers: [], reports: [], title, detail, remedy, text, sinceMs },
   ]
 }
 

@@ -32,6 +32,11 @@ export interface SeenMember extends ProcessFacts {
   readonly isHub?: boolean | undefined
 }
 
+/** Empty if the member has no address. */
+export function addressOf({ addresses: [address] }: Pick<SeenMember, 'addresses'>): string {
+  return address === undefined ? '' : `${address.host}:${address.udpPort}`
+}
+
 /** The input for a cluster report, available once the nodes have responded. */
 export interface MergeInput {
   readonly by: string
@@ -65,7 +70,12 @@ export function mergeReports(
     const known = input.known.get(member.nodeId)
     return known && isAnswering(input, member) ? [[member.nodeId, known] as const] : []
   })
-  const nodes = input.members.map((member) => [member.nodeId, nodeRow(input, member)] as const)
+  const findLastFor = lastApplicationsAmong(input.members)
+  const nodes = input.members.map((member) => {
+    const lastFor = findLastFor(member)
+    const row = { ...nodeRow(input, member), ...(lastFor.length > 0 && { lastFor }) }
+    return [member.nodeId, row] as const
+  })
   return {
     nodes: Object.fromEntries(nodes),
     account: accountOf(input),
@@ -77,6 +87,17 @@ export function mergeReports(
     running: runningOf(answering),
     sides: sidesOf(answering, input.by),
   }
+}
+
+/** A suspect member counts as accepting work, because that state is transient. */
+function lastApplicationsAmong(members: readonly SeenMember[]): (member: SeenMember) => string[] {
+  const accepts = (member: SeenMember): boolean => isPresent(member) && member.state !== 'draining'
+  const served = members.filter(accepts).flatMap(({ applications }) => applications)
+  const copies = Map.groupBy(served, (name) => name)
+  return (member) =>
+    (isPresent(member) ? member.applications : [])
+      .filter((name) => (copies.get(name)?.length ?? 0) === Number(accepts(member)))
+      .toSorted()
 }
 
 /** Omits the links to clients and to processes that are gone. */
@@ -95,11 +116,10 @@ function isAnswering({ silent }: MergeInput, member: SeenMember): boolean {
 }
 
 function nodeRow(input: MergeInput, member: SeenMember): NodeRow {
-  const { nodeId, state, addresses, tags } = member
+  const { nodeId, state, tags } = member
   const known = input.known.get(nodeId)
   const isResponding = known !== undefined && isAnswering(input, member)
   const report = input.last.get(nodeId)
-  const [address] = addresses
   const hubs = isResponding ? known.hubs : undefined
   // The queried node knows the hubs only if it uses them itself, and a hub without admin sends no report.
   const isHub = member.isHub === true || (isResponding && report?.hubs?.isHub === true)
@@ -107,7 +127,7 @@ function nodeRow(input: MergeInput, member: SeenMember): NodeRow {
   return {
     state,
     sinceMs: input.sinceMs.get(nodeId) ?? input.atMs,
-    address: address === undefined ? '' : `${address.host}:${address.udpPort}`,
+    address: addressOf(member),
     ...(member.process && { process: member.process }),
     ...(member.isGone && { isGone: true }),
     ...(member.hasDataDirectory && { hasDataDirectory: true }),

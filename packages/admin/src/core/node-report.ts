@@ -10,6 +10,8 @@ export interface NodeReport {
   /** The node's wall clock in Unix milliseconds, like all times in a report. */
   readonly atMs: number
   readonly startedAtMs: number
+  /** Its first address, as `host:port`. It identifies the successor once the member list has dropped the node. */
+  readonly address?: string | undefined
   readonly version: string | null
   readonly configurationHash: string
   readonly certificateEndsAtMs: number

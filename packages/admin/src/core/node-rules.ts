@@ -68,11 +68,11 @@ export const draining: VerdictRule = {
   name: 'a node is draining',
   find: (evidence) => {
     const rows = byState(evidence, 'draining')
-    // The entry "No node accepts work" covers the drains of all nodes.
+    // The entry "No node accepts work" covers the drains of all nodes, and of an application's last ones.
     const isAll = rows.length === present(evidence).length
     return rows.map(([node, row]): Finding => {
       const found = describeDrain(row, evidence.atMs)
-      if (found.isOver === true || isAll) return { node, ...found }
+      if (found.isOver === true || isAll || row.lastFor !== undefined) return { node, ...found }
       const problem: FoundProblem = {
         id: 'draining',
         check: 'members',
@@ -91,11 +91,17 @@ export const draining: VerdictRule = {
   },
 }
 
-function describeDrain({ sinceMs, running, drain }: NodeRow, atMs: number): Finding {
+function describeDrain({ sinceMs, running, drain, lastFor }: NodeRow, atMs: number): Finding {
   const isOver = atMs - sinceMs < routineDrainMs
   if (drain?.isOver === true && drain.left === 0) {
     const { stranded = 0, stateLost = 0 } = drain
-    if (stranded + stateLost === 0) return { happened: 'has drained and can be stopped', isOver }
+    if (stranded + stateLost === 0) {
+      const happened =
+        lastFor === undefined
+          ? 'has drained and can be stopped'
+          : `has drained, but no other node accepts work for ${formatList(lastFor)}`
+      return { happened, isOver }
+    }
     const kept = [
       ...(stranded > 0 ? [pluralize(stranded, 'job')] : []),
       ...(stateLost > 0 ? [pluralize(stateLost, 'state entry', 'state entries')] : []),

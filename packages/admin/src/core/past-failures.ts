@@ -1,14 +1,18 @@
 import type { ClusterEvent } from './cluster-report.ts'
 import { recoveryEvents } from './delivery-incidents.ts'
-import type { SeenMember } from './merge-reports.ts'
+import type { DepartedProcess } from './known-processes.ts'
+import { addressOf, type SeenMember } from './merge-reports.ts'
 import { isDisposed, isPresent, type NodeReport } from './node-report.ts'
 
 /** A process may have ended this long before its peers noticed. */
 const detectionMs = 30_000
 
+/** As long as the member list keeps other failed members. */
+const unlistedShownMs = 270_000
+
 /** The failure of a member that is gone for good, and whose loss does not reduce capacity. */
 export interface PastFailure {
-  readonly member: SeenMember
+  readonly member: Pick<SeenMember, 'nodeId' | 'process'>
   readonly failedAtMs: number
   /** The member that replaced it. Null if it needs no replacement, because it took no work. */
   readonly successor: string | null
@@ -18,6 +22,7 @@ interface Observations {
   readonly members: readonly SeenMember[]
   /** The latest report of each member. Members without an admin service have none. */
   readonly last: ReadonlyMap<string, NodeReport>
+  readonly departed: readonly DepartedProcess[]
   /** The events of all nodes, newest first. */
   readonly events: readonly ClusterEvent[]
   readonly atMs: number
@@ -37,12 +42,17 @@ interface Lifetime {
  */
 export function findPastFailures(observed: Observations): readonly PastFailure[] {
   const { members, last } = observed
-  if (!members.some(isDisposed)) return []
+  const unlisted = findUnlisted(observed)
+  if (!members.some(isDisposed)) return unlisted
   const events = Map.groupBy(observed.events, ({ node }) => node)
   const lifetimes = members
     .filter(({ state }) => state !== 'left')
     .map((member) => lifetimeOf(member, events.get(member.nodeId) ?? [], observed))
-  const unpaired = new Set(lifetimes.toSorted((a, b) => a.startedAtMs - b.startedAtMs))
+  const unpaired = new Set(
+    lifetimes
+      .filter(({ member }) => !unlisted.some(({ successor }) => successor === member.nodeId))
+      .toSorted((a, b) => a.startedAtMs - b.startedAtMs),
+  )
   const hasApplications = members.some((one) => isPresent(one) && one.applications.length > 0)
   return lifetimes
     .filter(({ member }) => isDisposed(member))
@@ -60,6 +70,23 @@ export function findPastFailures(observed: Observations): readonly PastFailure[]
       unpaired.delete(next)
       return [{ member, failedAtMs, successor: next.member.nodeId }]
     })
+    .concat(unlisted)
+    .sort((a, b) => a.failedAtMs - b.failedAtMs)
+}
+
+/** Finds the failed processes that the member list has dropped because another member took their address. */
+function findUnlisted({ members, departed, events, atMs }: Observations): readonly PastFailure[] {
+  const listed = new Set(members.map(({ nodeId }) => nodeId))
+  const byAddress = new Map(members.map((member) => [addressOf(member), member.nodeId]))
+  return departed.flatMap(({ isFinal, report: { nodeId, address, startedAtMs } }) => {
+    const successor = address ? byAddress.get(address) : undefined
+    if (isFinal || listed.has(nodeId) || successor === undefined) return []
+    const failure = events.findLast(
+      (one) => one.event === 'member.failed' && one.node === nodeId && one.atMs >= startedAtMs,
+    )
+    if (failure === undefined || atMs - failure.atMs >= unlistedShownMs) return []
+    return [{ member: { nodeId }, failedAtMs: failure.atMs, successor }]
+  })
 }
 
 /** @param events the events about this member, newest first */

@@ -54,11 +54,16 @@ export class SignalHistory {
     }
   }
 
-  /** The seconds in which requests were resent or outcomes became unknown. */
+  /** The seconds in which requests were resent, calls failed or outcomes became unknown. */
   get incidents(): readonly DeliveryIncident[] {
     return [...this.#seconds.values()]
-      .filter(({ resent, unknown }) => resent > 0 || unknown > 0)
-      .map(({ at, resent, unknown }) => ({ atMs: (at + 1) * 1_000, resent, unknown }))
+      .filter(({ resent, failed, unknown }) => resent > 0 || failed > 0 || unknown > 0)
+      .map(({ at, resent, failed, unknown }) => ({
+        atMs: (at + 1) * 1_000,
+        resent,
+        failed,
+        unknown,
+      }))
   }
 
   /** Returns every second from the first sample through `last`. */

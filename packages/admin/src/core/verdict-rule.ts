@@ -5,7 +5,7 @@ import type { PastFailure } from './past-failures.ts'
 
 /** The input of the rules: the cluster report without its verdict. */
 export interface Evidence extends Omit<ClusterReport, 'verdict'> {
-  /** The seconds in the last 15 minutes in which requests were resent or outcomes became unknown. */
+  /** The seconds in the last 15 minutes in which requests were resent, calls failed or outcomes became unknown. */
   readonly incidents: readonly DeliveryIncident[]
   /** The latest failure of each node. */
   readonly failures: readonly Failure[]

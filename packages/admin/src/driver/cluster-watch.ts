@@ -327,6 +327,7 @@ export class ClusterWatch {
     const pastFailures = findPastFailures({
       members,
       last: reports.last,
+      departed: reports.departed,
       events: this.#timeline.newestFirst,
       atMs,
     })

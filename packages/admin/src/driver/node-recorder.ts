@@ -4,6 +4,7 @@ import { EventRing } from '../core/event-ring.ts'
 import { eventText, handlerFailureText } from '../core/event-text.ts'
 import { LinkHistory } from '../core/link-history.ts'
 import { countHeldLocks } from '../core/lock-report.ts'
+import { addressOf } from '../core/merge-reports.ts'
 import type { LinkReport, NodeReport, OfferedAction } from '../core/node-report.ts'
 import type {
   HistoryPush,
@@ -179,11 +180,14 @@ export class NodeRecorder {
     const { nodeId, bootId } = this.#deps.source
     const stats = this.#readStats(node)
     const { heldBytes, heldBytesMax, bufferedBytes, bufferedBytesMax } = stats
+    const members = node.members()
+    const self = members.find((member) => member.nodeId === nodeId)
     return {
       nodeId,
       bootId,
       atMs: this.#deps.scheduler.wallMs(),
       startedAtMs: this.#startedAtMs,
+      ...(self && { address: addressOf(self) }),
       version: stats.version,
       configurationHash: stats.configurationHash,
       certificateEndsAtMs: stats.certificateEndsAtMs,
@@ -193,7 +197,7 @@ export class NodeRecorder {
       checks: stats.checks,
       drain: stats.drain,
       localJobs: node.localJobs(),
-      sees: Object.fromEntries(node.members().map((member) => [member.nodeId, member.state])),
+      sees: Object.fromEntries(members.map((member) => [member.nodeId, member.state])),
       room: {
         ...this.#processStats,
         blockedMs: this.#blockedMs,

@@ -172,7 +172,7 @@ const cases: readonly (readonly [rule: string, given: Evidence, says: string])[]
     'a node recovered',
     evidence({
       failures: [{ node: 'b', failedAtMs: atMs - 40_000, backAtMs: atMs - 34_000 }],
-      incidents: [{ atMs: atMs - 39_000, resent: 46, unknown: 0 }],
+      incidents: [{ atMs: atMs - 39_000, resent: 46, failed: 0, unknown: 0 }],
     }),
     'has recovered: it failed 40 s ago and was down for 6 s; 46 requests rerouted to other nodes; no call to it is known to be lost.',
   ],
