@@ -245,6 +245,10 @@ export interface JobInspector {
     readonly reports: readonly NodeJobReport[]
     readonly missing: readonly MissingNode[]
   }>
+  /** Asks a node which limits keep it from taking jobs. Resolves with null if it does not say. */
+  limitsOf(
+    node: string,
+  ): Promise<readonly { readonly application: string; readonly limit: string }[] | null>
   /** Finds the open stores of the live nodes. */
   stores(): Promise<
     readonly {

@@ -111,6 +111,29 @@ export function countsOf(
   )
 }
 
+/** Adds to each count what its rows say in the column `hold`. */
+export function withHolds(counts: readonly JobCounts[], rows: readonly SqlRow[]): JobCounts[] {
+  const held = Map.groupBy(
+    rows.filter(({ hold }) => hold),
+    ({ application }) => application,
+  )
+  return counts.map((one) => {
+    const own = held.get(one.application)
+    if (own === undefined) return one
+    const waitingFor = (cause: string): number =>
+      own
+        .filter(({ state, hold }) => state === 'waiting' && hold === cause)
+        .reduce((sum, { count }) => sum + Number(count), 0)
+    const workers = own
+      .filter(({ state }) => state === 'running')
+      .map(({ hold, count }) => [hold as string, Number(count)] as const)
+    return {
+      ...one,
+      holds: { group: waitingFor('group'), orderingKey: waitingFor('key'), workers },
+    }
+  })
+}
+
 export function deadLetterOf(row: SqlRow): DeadLetter {
   return {
     ...commonOf(row),

@@ -74,7 +74,7 @@ export function jobs(program: Command): void {
     )
   adminCommand(group, {
     usage: 'run <id>',
-    description: 'Make a delayed or retrying job due now. It starts when a worker has a free slot.',
+    description: 'Make a delayed or retrying job due now. Pauses and limits still apply.',
     example: 'jobs run 3f2a9c.17',
   }).action((id: string, flags: AdminFlags) =>
     change(id, flags, { verb: 'run', done: 'is due now' }),

@@ -3,6 +3,8 @@ import type { JobOverview } from '@nodosum/admin/internal'
 import { membersOf, presentOf } from '../cluster/members.ts'
 import { byName, list, plural } from '../format/names.ts'
 import { count } from '../format/quantities.ts'
+import type { jobStates } from '../live/jobs.ts'
+import { queueName } from './jobs.ts'
 
 const schedulePrefix = 'schedule.'
 const namesMax = 6
@@ -63,15 +65,32 @@ export function runningFacts(
   ].filter(({ text }) => text !== '')
 }
 
-function describeJobs({ applications, missing }: JobOverview): string {
-  if (applications.length === 0) return ''
-  const pending = (['running', 'waiting', 'retrying', 'delayed'] as const).flatMap((state) => {
-    const total = sum(applications.map(({ counts }) => counts?.[state]))
-    return total === 0 ? [] : `${count(total)}\u00a0${state}`
-  })
+function describeJobs({ applications, missing, paused, stores }: JobOverview): string {
+  const pauses = paused?.map(queueName) ?? []
+  const pause = pauses.length > 0 && `${named(pauses)} ${pauses.length === 1 ? 'is' : 'are'} paused`
+  if (applications.length === 0) return pause || ''
+  const total = (state: (typeof jobStates)[number]): number =>
+    sum(applications.map(({ counts }) => counts?.[state] ?? 0))
+  const interrupted = sum(applications.map((one) => one.interrupted?.count))
+  const pending = Object.entries({
+    running: total('running') - interrupted,
+    interrupted,
+    waiting: total('waiting'),
+    retrying: total('retrying'),
+    delayed: total('delayed'),
+  }).flatMap(([state, jobs]) => (jobs === 0 ? [] : `${count(jobs)}\u00a0${state}`))
   const completed = sum(applications.flatMap((one) => one.completed))
   const gap = missing.length === 0 ? '' : ` (without ${plural(missing.length, 'node')})`
-  return [...pending, `${count(completed)}\u00a0completed in the last 15\u00a0min`].join(', ') + gap
+  const isOld = stores.some(
+    ({ problem, countedAgoMs }) => problem !== null || countedAgoMs === null,
+  )
+  return [
+    [...pending, `${count(completed)}\u00a0completed in the last 15\u00a0min`].join(', ') + gap,
+    isOld && 'not every store has a current count',
+    pause,
+  ]
+    .filter(Boolean)
+    .join('; ')
 }
 
 function named(names: readonly string[]): string {

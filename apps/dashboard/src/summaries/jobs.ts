@@ -1,4 +1,4 @@
-import type { VerdictProblem } from '@nodosum/admin'
+import type { ClusterReport, VerdictProblem } from '@nodosum/admin'
 import type { JobOverview } from '@nodosum/admin/internal'
 import { byName, capital, list, plural } from '../format/names.ts'
 import { age, count, text } from '../format/quantities.ts'
@@ -9,13 +9,15 @@ const recentMs = 3_000
 
 export interface JobProblem {
   readonly application: string
-  readonly kind: 'stuck' | 'failing' | 'no worker' | 'backlog' | 'dead'
+  readonly kind: 'interrupted' | 'stuck' | 'failing' | 'no worker' | 'backlog' | 'dead'
   readonly title: string
   /** Follows the application's name. */
   readonly text: string
 }
 
+/** The most urgent kind comes first. */
 export const stateOfProblem = {
+  interrupted: 'running',
   stuck: 'running',
   failing: 'retrying',
   'no worker': 'waiting',
@@ -50,7 +52,13 @@ function isPostponed({ state, firstStartedMs }: Job): boolean {
   return state === 'delayed' && firstStartedMs !== undefined
 }
 
-export function stateName(job: Job): string {
+/** The store counts such a job as running until its lease ends. */
+export function isInterrupted({ state, worker }: Job, nodes: ClusterReport['nodes']): boolean {
+  return state === 'running' && worker !== undefined && nodes[worker]?.state === 'failed'
+}
+
+export function stateName(job: Job, nodes: ClusterReport['nodes']): string {
+  if (isInterrupted(job, nodes)) return 'Interrupted'
   return isPostponed(job) ? 'Postponed' : capital(job.state)
 }
 
@@ -82,7 +90,7 @@ export function jobProblems(
   const counts = new Map(applications.map((one) => [one.application, one.counts]))
   const size = ({ application, kind }: JobProblem): number =>
     counts.get(application)?.[stateOfProblem[kind]] ?? 0
-  return ['stuck', 'failing', 'no worker', 'backlog', 'dead'].flatMap((kind) =>
+  return Object.keys(stateOfProblem).flatMap((kind) =>
     all.filter((one) => one.kind === kind).sort((one, other) => size(other) - size(one)),
   )
 }
@@ -102,7 +110,15 @@ export function stuckRuns(problems: readonly Pick<VerdictProblem, 'title'>[]): J
 }
 
 function* problemsOf(jobs: ApplicationJobs, countedMs: number): Generator<JobProblem> {
-  const { application, counts, workers, verdicts = [], stuckOn = [] } = jobs
+  const { application, counts, workers, verdicts = [], stuckOn = [], interrupted } = jobs
+  if (interrupted !== undefined) {
+    yield {
+      application,
+      kind: 'interrupted',
+      title: `Jobs of ${application} were interrupted`,
+      text: `had ${plural(interrupted.count, 'job')} running when ${list(interrupted.nodes)} failed. Such a job counts as running until its lease ends.`,
+    }
+  }
   if (stuckOn.length > 0) {
     yield {
       application,

@@ -7,6 +7,7 @@ import { usePolled } from '../live/polled.ts'
 import { useRowLimit } from '../parts/row-limit.tsx'
 import { SearchForm } from '../parts/search-form.tsx'
 import { StateMark } from '../parts/state-mark.tsx'
+import { withQuery } from '../parts/url-query.ts'
 import { Banner } from '../sections/banner.tsx'
 import {
   type JobProblem,
@@ -36,11 +37,13 @@ const methodsIntervalMs = 30_000
 export function JobsView(view: ViewProps) {
   const { report, query } = view
   const [application, messageId] = [query.get('application'), query.get('job')]
-  const recentOf =
-    application && query.get('state') === 'completed'
-      ? `?recentOf=${encodeURIComponent(application)}`
-      : ''
-  const polled = usePolled<JobOverview>(`job-overview${recentOf}`)
+  const state = query.get('state')
+  const polled = usePolled<JobOverview>(
+    withQuery('job-overview', {
+      recentOf: state === 'completed' ? application : null,
+      limits: state === 'waiting' ? 'true' : null,
+    }),
+  )
   // The page stays in place while the overview of another selection loads.
   const last = useRef(polled.data)
   const overview = polled.data ?? last.current

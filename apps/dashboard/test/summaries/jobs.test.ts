@@ -21,8 +21,8 @@ it('opens the running jobs of a stuck queue, not those that wait behind them', (
 it('shows a delayed job that has run as postponed, with the time since its first start', () => {
   const delayed = { ...retryingJob('job-1'), state: 'delayed' } as const
   const postponed = { ...delayed, firstStartedMs: 100 }
-  expect([stateName(delayed), durationOf(delayed, 900)]).toEqual(['Delayed', null])
-  expect([stateName(postponed), durationOf(postponed, 900)]).toEqual(['Postponed', 800])
+  expect([stateName(delayed, {}), durationOf(delayed, 900)]).toEqual(['Delayed', null])
+  expect([stateName(postponed, {}), durationOf(postponed, 900)]).toEqual(['Postponed', 800])
 })
 
 it.each<[string, JobOverview]>([
@@ -47,6 +47,10 @@ it.each<[string, JobOverview]>([
   [
     'mail is paused',
     { ...overviewOf({ waiting: 1 }, { workers: 0 }), paused: [{ application: 'mail' }] },
+  ],
+  [
+    'Jobs of mail were interrupted',
+    overviewOf({ running: 4 }, { interrupted: { count: 2, nodes: ['shop-1'] } }),
   ],
   ['mail has 7 dead jobs', overviewOf({ dead: 7 })],
   [

@@ -20,6 +20,14 @@ export interface ApplicationJobs extends Omit<Activity, 'errors'> {
   readonly verdicts?: readonly ('failing' | 'backlog')[] | undefined
   /** The nodes on which its jobs hang. Absent if there are none. */
   readonly stuckOn?: readonly string[] | undefined
+  /** The waiting jobs behind their group's limit, and behind their ordering key. Absent if none are known. */
+  readonly heldBy?: { readonly group: number; readonly orderingKey: number } | undefined
+  /** The absent nodes that waiting jobs are addressed to. */
+  readonly goneNodes?: readonly string[] | undefined
+  /** The jobs that count as running although their worker has failed. Absent if none are known. */
+  readonly interrupted?: { readonly count: number; readonly nodes: readonly string[] } | undefined
+  /** On request: for each worker that has answered, the limit that keeps it from taking a job, or null. */
+  readonly limits?: readonly (string | null)[] | undefined
   readonly errors: readonly (Omit<Activity['errors'][number], 'group'> & {
     readonly node: string
   })[]
@@ -49,18 +57,23 @@ interface Member extends ProcessFacts {
   readonly applications: readonly string[]
 }
 
+export function takesWork({ state }: Pick<Member, 'state'>): boolean {
+  return state === 'alive' || state === 'suspect'
+}
+
 /** Sums the reports of the nodes. A shared store contributes only its latest count. */
 export function mergeJobReports(
   reports: readonly NodeJobReport[],
   missing: readonly MissingNode[],
   members: readonly Member[],
 ): JobOverview {
-  const working = members.filter(({ state }) => state === 'alive' || state === 'suspect')
+  const working = members.filter(takesWork)
   const asked = new Set([...reports, ...missing].map(({ node }) => node))
   // A failed node is not queried, but may have jobs on its disk.
   const failed = members.filter(
     (one) => one.state === 'failed' && !isDisposed(one) && !asked.has(one.nodeId),
   )
+  const down = new Set(members.flatMap(({ nodeId, state }) => (state === 'failed' ? nodeId : [])))
   const ageOf = (report: JobReport): number => report.countedAgoMs ?? Number.MAX_SAFE_INTEGER
   const latestFirst = reports.toSorted((one, other) => ageOf(one) - ageOf(other))
   const byStore = Map.groupBy(latestFirst, ({ sharedId, node }) => sharedId ?? `@${node}`)
@@ -91,6 +104,7 @@ export function mergeJobReports(
           verdicts: [...new Set(verdicts.get(application)?.map(({ verdict }) => verdict))],
         }),
         ...(stuck.has(application) && { stuckOn: stuck.get(application)?.map(({ node }) => node) }),
+        ...sumHolds(counts.get(application) ?? [], down),
         ...sumActivity(activity.get(application) ?? []),
       })),
     stores: stores.map(({ node, sharedId, countedAgoMs, problem }) => ({
@@ -132,6 +146,22 @@ function sumCounts(all: readonly JobCounts[]): ApplicationJobs['counts'] {
     retrying: sum(all, 'retrying'),
     dead: sum(all, 'dead'),
     oldestDueMs: dueTimes.length === 0 ? null : Math.min(...dueTimes),
+  }
+}
+
+function sumHolds(
+  all: readonly JobCounts[],
+  down: ReadonlySet<string>,
+): Pick<ApplicationJobs, 'heldBy' | 'goneNodes' | 'interrupted'> {
+  const holds = all.flatMap((one) => one.holds ?? [])
+  const heldBy = { group: sum(holds, 'group'), orderingKey: sum(holds, 'orderingKey') }
+  const goneNodes = [...new Set(all.flatMap((one) => one.goneNodes ?? []))]
+  const lost = holds.flatMap(({ workers }) => workers).filter(([node]) => down.has(node))
+  const nodes = [...new Set(lost.map(([node]) => node))]
+  return {
+    ...(heldBy.group + heldBy.orderingKey > 0 && { heldBy }),
+    ...(goneNodes.length > 0 && { goneNodes }),
+    ...(nodes.length > 0 && { interrupted: { count: sum(lost, 1), nodes } }),
   }
 }
 

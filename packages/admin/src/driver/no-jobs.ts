@@ -20,7 +20,7 @@ export const noJobs: NodeJobs = {
   },
   jobInspector: {
     ...{ list: fail, reports: fail, stores: fail, read: fail, status: fail },
-    ...{ steps: fail, methods: fail },
+    ...{ steps: fail, methods: fail, limitsOf: fail },
     unreachable: () => [],
     isRestricted: () => false,
     schedules: { list: fail, retime: fail, runByName: fail, removeByName: fail },

@@ -45,6 +45,8 @@ type Request =
   | RateLimitedRequest
   | CensusRequest
   | BorrowRequest
+  /** For a dashboard. Like the counts of jobs, the answer is open to all nodes. */
+  | { readonly kind: 'limits' }
   /**
    * The job's postponement is stored, so the worker forgets that ending. The next run has the same attempt number,
    * and `locate` would otherwise find the old one.
@@ -134,6 +136,8 @@ export class JobControl {
         return request.withState ? this.#report(request) : this.#handles(request)
       case 'borrow':
         return this.#borrow(request, caller).catch(this.#keepCode)
+      case 'limits':
+        return this.#dependencies.workers.limitsReached()
       case 'rate-limited':
         return this.#limitReached(request)
       case 'permits':

@@ -6,7 +6,7 @@ import { ClusterPermits } from '../workers/cluster-permits.ts'
 import { CrashIsolation } from '../workers/crash-isolation.ts'
 import { HeapBudget } from '../workers/heap-budget.ts'
 import { type PermitDependencies, PermitLedger } from '../workers/permit-ledger.ts'
-import { WorkerSlots } from '../workers/worker-slots.ts'
+import { type WorkerLimit, WorkerSlots } from '../workers/worker-slots.ts'
 import type { JobHost } from './ports.ts'
 
 interface Worker {
@@ -48,6 +48,14 @@ export class NodeWorkers {
     const slots = this.slotsOf(application)
     if (slots !== undefined) return !slots.isFull
     return this.#dependencies.handlersOf(application)?.messagesAreFull === false
+  }
+
+  /** Lists the applications of which this node takes no further job. */
+  limitsReached(): { application: string; limit: WorkerLimit }[] {
+    return [...this.#workers].flatMap(([application, { slots }]) => {
+      const limit = slots.limitReached
+      return limit === null ? [] : { application, limit }
+    })
   }
 
   /** @throws `NO_HANDLER` if this node does not run the application */

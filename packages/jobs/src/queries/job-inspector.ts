@@ -12,6 +12,7 @@ import { decodeValue, unstorable } from '../records/job-values.ts'
 import { openedValue } from '../records/kept-job.ts'
 import type { JobStore } from '../store/job-store.ts'
 import type { FoundJob } from '../waiters/job-waiters.ts'
+import type { WorkerLimit } from '../workers/worker-slots.ts'
 import { type AccessContext, denialOf, isRestricted } from './job-access.ts'
 import type { JobList, JobListOptions } from './job-api.ts'
 import type { JobAddress } from './job-arguments.ts'
@@ -104,6 +105,15 @@ export class JobInspector {
     return [...new Map(lists.flat())]
       .map(([method, isJob]) => ({ application, method, isJob }))
       .filter((one) => denialOf(one, ownAccess()) === null)
+  }
+
+  /** Asks a node which limits keep it from taking jobs. Resolves with null if it does not say, like one of c972ca16. */
+  async limitsOf(node: string): Promise<{ application: string; limit: WorkerLimit }[] | null> {
+    const answer = await this.#dependencies
+      .channel()
+      .request(node as NodeId, { kind: 'limits' }, { timeoutMs: quickTimeoutMs })
+      .catch(() => null)
+    return Array.isArray(answer) ? answer : null
   }
 
   /** Finds the stores of the live nodes. */

@@ -114,13 +114,10 @@ export class JobStats {
 
   snapshot(): readonly JobSnapshot[] {
     return [...this.#totals.entries()].map(
-      ([application, { runMs, completed, retried, deadLettered }]) => ({
-        ...(this.#counts.get(application) ?? noJobs(application)),
-        completed,
-        retried,
-        deadLettered,
-        runMs: runMs.snapshot(),
-      }),
+      ([application, { runMs, completed, retried, deadLettered }]) => {
+        const { holds: _, ...counts } = this.#counts.get(application) ?? noJobs(application)
+        return { ...counts, completed, retried, deadLettered, runMs: runMs.snapshot() }
+      },
     )
   }
 

@@ -35,6 +35,8 @@ export class ClusterPermits {
   #reported = '0 0 false'
   /** When the failing requests are next logged. Null while they succeed. */
   #logAtMs: number | null = null
+  /** Whether the coordinator's last answer granted fewer permits than were wanted. */
+  #isRefused = false
   #isAsking = false
   #isBackingOff = false
   #timer: TimerHandle | null = null
@@ -83,6 +85,13 @@ export class ClusterPermits {
   /** Whether `clusterConcurrencyMax` may be holding jobs back. */
   get isAtConcurrencyLimit(): boolean {
     return this.limitsConcurrency && this.#slots.wanted > 0
+  }
+
+  /** The limit for which permits are being refused. The coordinator does not say which of two it is. */
+  get limitReached(): 'cluster-concurrency' | 'cluster-rate' | 'cluster-limits' | null {
+    if (!this.#isRefused || this.#slots.wanted === 0) return null
+    if (!this.limitsConcurrency) return 'cluster-rate'
+    return this.#limits.clusterRate === undefined ? 'cluster-concurrency' : 'cluster-limits'
   }
 
   take(wanted: number): number {
@@ -171,12 +180,14 @@ export class ClusterPermits {
 
   async #ask(usage: Usage, report: string): Promise<void> {
     const { epoch } = this.#ledger
+    const { wanted } = this.#slots
     this.#isAsking = true
     this.#reported = report
     this.#stopTimer()
     try {
       const { granted, spent } = await this.#request(usage)
       this.#ledger.learn(spent)
+      this.#isRefused = granted < wanted
       this.#logAtMs = null
       // After a census, which has not counted these permits, they are void.
       if (epoch === this.#ledger.epoch) this.#spare += granted
@@ -186,6 +197,7 @@ export class ClusterPermits {
       }
     } catch (error) {
       this.#failed(error)
+      this.#isRefused = false
       this.#isBackingOff = true
       if (!this.#isClosed) this.#timer = this.#dependencies.scheduler.after(retryMs, this.askAgain)
     }

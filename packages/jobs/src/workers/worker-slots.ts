@@ -28,6 +28,10 @@ const recheckMs = 100
 /** For this long after its first job, an application may still turn out to have fragile ones. A crash loop never gets further. */
 const unknownMs = 60_000
 
+/** What keeps a worker from taking another job. `protection` is its heap budget or crash isolation. */
+export type WorkerLimit =
+  'default-slots' | 'slots' | 'protection' | NonNullable<ClusterPermits['limitReached']>
+
 /** One sender's request for slots. */
 interface Demand extends IsolatedDemand {
   readonly sender: NodeId
@@ -112,6 +116,14 @@ export class WorkerSlots {
   /** Whether the heap or crash isolation keeps jobs from slots that are free. */
   get isHoldingBack(): boolean {
     return this.#recheck !== null
+  }
+
+  /** Null if this worker would take another job. */
+  get limitReached(): WorkerLimit | null {
+    const { freeMessageSlots } = this.#handlers
+    if (this.isAtDefaultLimit) return 'default-slots'
+    if (freeMessageSlots <= this.#reserved) return 'slots'
+    return this.permits?.limitReached ?? (this.isHoldingBack ? 'protection' : null)
   }
 
   want(sender: NodeId, { isolation, isWanted, count }: Want): void {

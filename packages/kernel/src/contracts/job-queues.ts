@@ -34,6 +34,16 @@ export interface JobCounts extends Readonly<Record<JobState, number>> {
   readonly oldestDueMs: number | null
   /** @internal The absent nodes that waiting jobs are addressed to. A store does not set it. */
   readonly goneNodes?: readonly string[] | undefined
+  /** @internal Who has the unfinished jobs, or what hides them from claims. Only PostgreSQL's background count sets it. */
+  readonly holds?:
+    | {
+        /** The waiting jobs behind their group's limit, and behind their ordering key. */
+        readonly group: number
+        readonly orderingKey: number
+        /** The running jobs whose worker is known. */
+        readonly workers: readonly (readonly [node: string, count: number])[]
+      }
+    | undefined
 }
 
 /** Queue operations. A job is ready to be claimed when its due time is 0. */

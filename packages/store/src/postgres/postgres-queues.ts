@@ -19,6 +19,7 @@ import {
   messageOf,
   queueHeadOf,
   runAtOf,
+  withHolds,
 } from '../message-rows.ts'
 import { type CountWithKept, listScope } from '../record-rows.ts'
 import { claimSql, insertClaimedSql } from './claim-sql.ts'
@@ -447,7 +448,7 @@ export class PostgresQueues implements JobQueues {
     const { count: totalBytes, oldest: heapBytes } =
       rows.find(({ state }) => state === 'bytes') ?? {}
     this.adoptCount(counts, Number(totalBytes), Number(heapBytes ?? 0))
-    return counts
+    return isDormant ? withHolds(counts, rows) : counts
   }
 
   /** One statement, so that both counts are of the same moment. */

@@ -420,12 +420,16 @@ export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
     ? `CASE WHEN (${isBlockedSql}) IS NOT TRUE THEN greatest(${dueSinceMs},
         CASE WHEN blocked_until_ms <= $2::bigint THEN blocked_until_ms END) END`
     : dueSinceMs
+  const worker = `CASE WHEN split_part(claimed, ' ', 1) = attempts::text THEN split_part(claimed, ' ', 3) END`
+  // The worker of a running job, or what hides another from claims.
+  const hold = `CASE WHEN running THEN ${hasWorkers ? worker : 'NULL'}
+    ${hasGroups ? `WHEN ${isBlockedSql} THEN 'group'` : ''} WHEN ${isParked} THEN 'key' END`
   // The last condition is not parallel safe, which keeps this background scan to one of the server's cores.
   const countPending = `SELECT application, ${state} AS state, count(*) AS count, min(${waitingSinceMs}) AS oldest,
-        route FROM ${messages} WHERE ${own} GROUP BY 1, 2, route
+        route, ${hold} AS hold FROM ${messages} WHERE ${own} GROUP BY 1, 2, route, hold
       UNION ALL SELECT '', 'bytes',
         pg_total_relation_size('${messages}') + pg_total_relation_size('${schema}.dead_letters'),
-        pg_relation_size('${messages}'), ''
+        pg_relation_size('${messages}'), '', NULL
         WHERE true OR txid_current_if_assigned() IS NULL`
   return {
     // `$4` is 1 in the app's transaction.
@@ -491,13 +495,13 @@ export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
       FROM ${messages} WHERE cluster = $1 AND ${held} AND due_ms > $2::bigint AND application = $3 AND running`,
     countPending,
     count: `${countPending}
-      UNION ALL SELECT application, 'dead', count(*), 0, '' FROM ${schema}.dead_letters WHERE ${own} GROUP BY 1`,
+      UNION ALL SELECT application, 'dead', count(*), 0, '', NULL FROM ${schema}.dead_letters WHERE ${own} GROUP BY 1`,
     // The server's statistics show every change within seconds. It is null if the server keeps none for the table.
     deadVersion: `SELECT pg_relation_filenode(id) || ' ' || pg_postmaster_start_time() || ' ' || (pg_stat_get_tuples_inserted(id)
         + pg_stat_get_tuples_updated(id) + pg_stat_get_tuples_deleted(id)) AS version
       FROM to_regclass('${schema}.dead_letters') AS id WHERE current_setting('track_counts')::bool AND $1::text IS NOT NULL`,
     // It extends `count`. A job that still has its row is counted there. Grouping needs no statistics, unlike a join.
-    countKept: `SELECT list, 'kept', count(*), 0, '' FROM (SELECT max(list) AS list FROM (
+    countKept: `SELECT list, 'kept', count(*), 0, '', NULL FROM (SELECT max(list) AS list FROM (
         SELECT id AS list, substr(name, strpos(name, '.') + 1) AS job FROM ${schema}.job_records
           WHERE id > $3::text AND id < $3::text || '~' AND expires_ms + 0 > $2::bigint
         UNION ALL SELECT NULL, id FROM ${messages} WHERE ${own} AND (running OR attempts > 0)

@@ -13,7 +13,7 @@ import { keptNote } from './job-actions.tsx'
 const changes = {
   Run: { text: 'Their delays end now.', done: 'Queued' },
   Retry: {
-    text: 'They start as soon as workers have free slots, unless the queue is paused.',
+    text: 'They are due at once. Pauses and limits still apply.',
     done: 'Queued',
   },
   Cancel: {

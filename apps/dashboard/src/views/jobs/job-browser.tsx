@@ -18,14 +18,15 @@ import { JobList } from './job-list.tsx'
 import { JobTabs } from './job-tabs.tsx'
 import { jobsHash } from './jobs-hash.ts'
 import { QueuePause } from './queue-pause.tsx'
+import { WhyWaiting } from './why-waiting.tsx'
 
 const id = 'job-list'
 const meanings = {
   unfinished: 'These jobs are waiting, delayed, running or retrying.',
-  waiting: 'These jobs are due, and start when a worker has a free slot.',
+  waiting: 'These jobs are due, and have not started.',
   delayed:
     'These jobs are not due yet. They were enqueued for later, or have postponed themselves.',
-  running: 'Workers are running these jobs.',
+  running: 'Workers have started these jobs, and have not reported an outcome.',
   retrying: 'These jobs have failed, and are waiting for their next attempt.',
   dead: 'These jobs are dead letters. They run again only if you retry them.',
   completed: "A completed job is kept for its method's keepMs.",
@@ -85,6 +86,9 @@ export function JobBrowser({ overview, methods, changes, onChange, view }: JobBr
     >
       <JobFilters queues={[...overview.applications, ...methods]} {...{ filter, state, view }} />
       <JobTabs {...{ filter, state, overview, changes }} />
+      {state === 'waiting' && (
+        <WhyWaiting canViewPayloads={view.canViewPayloads} {...{ overview, filter, changes }} />
+      )}
       {/* The key discards the cursor, the selection and any open confirmation of another filter. */}
       {hasValidTimes(filter) ? (
         <JobList

@@ -70,7 +70,7 @@ export function JobDrawer({ messageId, view, onChange }: JobDrawerProps) {
       {action.panel}
       {job !== null && !polled.isNotFound && (
         <div class={error === null ? undefined : 'is-old'}>
-          <Facts job={job} nowMs={view.report.atMs} />
+          <Facts job={job} report={view.report} />
           {view.canViewPayloads && <JobOutput key={`${job.state} ${job.attempts}`} job={job} />}
           <Failures job={job} nowMs={view.report.atMs} />
           {view.canViewPayloads ? (
@@ -105,13 +105,14 @@ function useCloseLink() {
   return link
 }
 
-function Facts({ job, nowMs }: { job: Job; nowMs: number }) {
+function Facts({ job, report }: { job: Job; report: ViewProps['report'] }) {
+  const { atMs: nowMs, nodes } = report
   const { state, attempts, deliveriesMax, runAtMs, worker, finishedMs, group, scheduleId } = job
   const startedMs = job.firstStartedMs ?? job.startedMs
   // A job may have finished since it was read, so its duration must not keep growing.
   const durationMs = useMemo(() => durationOf(job, nowMs), [job])
   const facts = {
-    State: stateName(job),
+    State: stateName(job, nodes),
     ...(group && { Group: <a href={jobsHash({ group, state })}>{group}</a> }),
     ...(scheduleId && { Schedule: <a href={jobsHash({ scheduleId, state })}>{scheduleId}</a> }),
     ...(worker !== undefined && { Worker: worker }),

@@ -1,10 +1,11 @@
+import type { ClusterReport } from '@nodosum/admin'
 import { useMemo } from 'preact/hooks'
 import { duration } from '../../format/quantities.ts'
 import { moment } from '../../format/times.ts'
 import type { JobFilter, Tab } from '../../live/job-filter.ts'
 import type { Job } from '../../live/jobs.ts'
 import { Amount } from '../../parts/amount.tsx'
-import { durationOf, queueName, stateName } from '../../summaries/jobs.ts'
+import { durationOf, isInterrupted, queueName, stateName } from '../../summaries/jobs.ts'
 import type { ViewProps } from '../view.tsx'
 import { JobLink } from './job-link.tsx'
 import { jobsHash } from './jobs-hash.ts'
@@ -86,7 +87,7 @@ export function JobTable({ jobs, within, selected = [], select, view }: JobTable
               {hasGroups && (
                 <td class="user-text group">{group && <a href={linkTo({ group })}>{group}</a>}</td>
               )}
-              <State job={job} />
+              <State job={job} nodes={view.report.nodes} />
               <Time {...{ job, nowMs }} />
               {hasDurations && (
                 <td class="number">
@@ -101,11 +102,13 @@ export function JobTable({ jobs, within, selected = [], select, view }: JobTable
   )
 }
 
-function State({ job }: { job: Job }) {
+function State({ job, nodes }: { job: Job; nodes: ClusterReport['nodes'] }) {
   const { state, attempts, deliveriesMax, failures, worker } = job
   return (
     <td>
-      <span class={colours[state]}>{stateName(job)}</span>{' '}
+      <span class={isInterrupted(job, nodes) ? 'failed' : colours[state]}>
+        {stateName(job, nodes)}
+      </span>{' '}
       {state === 'running' && worker !== undefined && <small>on {worker} </small>}
       {(attempts > 1 || failures.length > 0) && (
         <small class="nowrap">

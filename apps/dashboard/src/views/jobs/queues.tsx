@@ -109,7 +109,7 @@ function Row({ jobs, pauses, problems, countedMs }: RowProps) {
   const has = (kind: JobProblem['kind']): boolean => problems.some((one) => one.kind === kind)
   const colours: Record<string, string> = {
     waiting: has('backlog') || has('no worker') ? 'doubt' : '',
-    running: has('stuck') ? 'failed' : '',
+    running: has('stuck') || has('interrupted') ? 'failed' : '',
     dead: has('dead') ? 'failed' : '',
   }
   const oldest = counts?.oldestDueMs != null && <Amount of={age(countedMs - counts.oldestDueMs)} />

@@ -6,6 +6,7 @@ import { readJobData } from '../../driver/job-data.ts'
 import { redactJobErrors, redactJobs } from '../../driver/job-redaction.ts'
 import { pausedQueues } from '../../driver/paused-queues.ts'
 import { probeStoredSchedules } from '../../driver/schedule-report.ts'
+import { askWorkerLimits } from '../../driver/worker-limits.ts'
 import type { ClusterJobs } from '../../ports.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { jsonDescription, toJson } from '../json-values.ts'
@@ -42,13 +43,18 @@ export function jobRoutes(service: AdminService): readonly ApiRoute[] {
         'Get the latest job counts, the throughput and the most frequent errors from memory, and the paused queues.',
       query: z.object({
         recentOf: application.describe('The application whose last completed jobs to include'),
+        limits: z
+          .enum(['true', 'false'])
+          .optional()
+          .describe('Ask the workers which limits keep them from taking jobs'),
       }),
       answer: { description: 'The jobs of the nodes that responded', schema: overview },
       run: async ({ deadline, query, scopes }) => {
-        const [{ reports, missing }, pauses, schedules] = await Promise.all([
+        const [{ reports, missing }, pauses, schedules, limitsOf] = await Promise.all([
           service.node.jobInspector.reports(query.recentOf),
           pausedQueues(service, deadline),
           probeStoredSchedules(service, deadline),
+          query.limits === 'true' ? askWorkerLimits(service) : null,
         ])
         const found = mergeJobReports(reports, missing, service.node.members())
         const applications = await redactJobErrors(
@@ -60,7 +66,10 @@ export function jobRoutes(service: AdminService): readonly ApiRoute[] {
         )
         return Response.json({
           ...found,
-          applications,
+          applications: applications.map((one) => ({
+            ...one,
+            limits: limitsOf?.(one.application),
+          })),
           ...pauses,
           ...schedules,
           ...outsidersOf(service),
@@ -179,7 +188,7 @@ export function jobRoutes(service: AdminService): readonly ApiRoute[] {
       method: 'post',
       path: `${path}/{message}/run`,
       scope: 'jobs',
-      summary: 'Make a delayed or retrying job due now. It starts when a worker has a free slot.',
+      summary: 'Make a delayed or retrying job due now. Pauses and limits still apply.',
       answer: changed,
       run: ({ path: { message = '' } }) =>
         changeJob(service, message, (jobs) => jobs.runNow(message)),

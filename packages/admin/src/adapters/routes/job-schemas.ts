@@ -152,6 +152,24 @@ export const overview: z.ZodType<JobOverview> = z.object({
         .optional()
         .describe('What the `jobs` health check of any node reports'),
       stuckOn: z.array(z.string()).optional().describe('The nodes on which its jobs hang'),
+      heldBy: z
+        .object({ group: z.int(), orderingKey: z.int() })
+        .optional()
+        .describe('The waiting jobs behind `groupConcurrencyMax`, and behind their ordering key'),
+      goneNodes: z
+        .array(z.string())
+        .optional()
+        .describe('The absent nodes that waiting jobs are addressed to'),
+      interrupted: z
+        .object({ count: z.int(), nodes: z.array(z.string()) })
+        .optional()
+        .describe('The jobs that count as running although their worker has failed'),
+      limits: z
+        .array(z.string().nullable())
+        .optional()
+        .describe(
+          'With `limits`, for each worker that has answered: `default-slots`, `slots`, `cluster-concurrency`, `cluster-rate`, `cluster-limits` (one of those two), `protection` (heap or crash isolation), or null if it takes jobs',
+        ),
       completed: perMinute,
       failed: perMinute,
       errors: z
