@@ -92,15 +92,15 @@ async function retryRefreshed(
     const notDue: StoredJob[] = []
     for (const job of batch) {
       if (options.get(job) === null) continue
-      if ('diedMs' in job) letters.push(job)
+      if ('diedMs' in job)
+        letters.push({ ...job, envelope: options.get(job)?.envelope ?? job.envelope })
       // A waiting job is due already. Rescheduling would take it out of its order until the next poll.
       else if (job.state === 'waiting') count += 1
       else notDue.push(job)
     }
-    const expiryOf = (letter: DeadLetter): number => options.get(letter)?.expiresInMs ?? expiresInMs
-    count += await reviveLetters(store, letters, nowMs, expiryOf, (letter) =>
-      context.queueOf({ ...letter, envelope: options.get(letter)?.envelope ?? letter.envelope }),
-    )
+    const expiries = new Map([...options].map(([{ id }, changed]) => [id, changed?.expiresInMs]))
+    const expiryOf = ({ id }: DeadLetter): number => expiries.get(id) ?? expiresInMs
+    count += await reviveLetters(store, letters, nowMs, expiryOf, context.queueOf)
     if (notDue.length > 0) count += await changePending(notDue, nowMs, context)
   }
   return count

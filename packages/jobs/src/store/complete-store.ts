@@ -57,6 +57,7 @@ export function completeStore(given: MessageStore | JobStore): JobStore {
       undo: given.undoMockedRecord !== undefined,
       bulkRenewal: queues?.renew !== undefined,
       keyWakeUps: queues?.watchKeys !== undefined,
+      rewrites: given.rewrite !== undefined,
       sharedCounts: queues?.adoptCount !== undefined,
     },
     append: (message, transaction) => given.append(message, transaction),

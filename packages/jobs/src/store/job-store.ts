@@ -24,6 +24,8 @@ export interface StoreFeatures {
   readonly keyWakeUps: boolean
   /** `queues.adoptCount` works, so that one node can count for all. */
   readonly sharedCounts: boolean
+  /** `rewrite` works. */
+  readonly rewrites: boolean
 }
 
 export interface CompleteSharedJobs extends Omit<SharedJobs, 'change' | 'ended'> {

@@ -1,5 +1,8 @@
 /** Requeues many dead letters. A store writes the calls that are made together in one statement or transaction. */
 import type { DeadLetter } from '@nodosum/kernel'
+import { asciiJson } from '@nodosum/kernel/internal'
+import { parseRecord } from '../json-checks.ts'
+import { groupLimitOf } from '../records/group-limit.ts'
 import type { JobStore } from './job-store.ts'
 
 /** Returns nothing for a job that a node has to examine first. That costs two more writes. */
@@ -32,6 +35,7 @@ export async function reviveLetters(
 ): Promise<number> {
   let count = 0
   for (const batch of batchesOf(letters)) {
+    if (store.has.rewrites) await Promise.all(batch.map((one) => forgetRuns(store, one)))
     const revived = await Promise.all(
       batch.map((one) =>
         store.revive(one.position, nowMs, nowMs + expiresInMs(one), one.id, queueOf?.(one)),
@@ -40,4 +44,18 @@ export async function reviveLetters(
     count += revived.filter(Boolean).length
   }
   return count
+}
+
+/** A requeued job starts afresh, so that its duration omits its time as a dead letter. */
+async function forgetRuns(store: JobStore, { id, position, envelope }: DeadLetter): Promise<void> {
+  const { runHistory, ...call } = parseRecord(envelope)
+  if (runHistory === undefined) return
+  await store.rewrite({
+    id,
+    position,
+    isDead: true,
+    envelope: asciiJson(JSON.stringify(call)),
+    priority: Number(call.priority ?? 0),
+    groupLimit: groupLimitOf(call),
+  })
 }
