@@ -111,7 +111,25 @@ export class FixtureServer {
     if (what === 'cluster') return sendJson(response, 503, { title: 'Not reporting' })
     if (what === 'history') return sendJson(response, 200, history)
     if (what === 'events') return sendJson(response, 200, { events, next: null })
+    if (what === 'dead-letters/errors') {
+      const errors = [
+        ...Map.groupBy(letters.toReversed(), ({ reason }) => reason).values(),
+      ].flatMap((same) =>
+        same.slice(0, 1).map(({ application, method, reason, failures, diedMs }) => ({
+          ...{ errorId: reason, application, method, reason, text: failures[0]?.message },
+          ...{ count: same.length, isAtLeast: false, latestMs: diedMs },
+        })),
+      )
+      return sendJson(response, 200, {
+        errors,
+        count: letters.length,
+        isAtLeast: false,
+        silent: {},
+      })
+    }
     if (what === 'dead-letters') {
+      // The reason selects the same letters.
+      for (const name of ['errorId', 'beforeMs']) query.delete(name)
       const isMeant = (letter: Recording['letters'][number]): boolean =>
         [...query].every(([name, value]) => letter[name as 'messageId'] === value)
       const found = letters.filter(isMeant)

@@ -199,8 +199,8 @@ describe('topics and state per key', () => {
 
 it('leaves out requests and dead letters if there are none, and says what each node runs', async () => {
   const { report, history, ...rest } = recordCluster('well', 3)
-  const json = { letters: [], next: null, silent: {} }
-  await page.route(`${server.url}api/v1/dead-letters*`, (route) => route.fulfill({ json }))
+  const json = { errors: [], count: 0, isAtLeast: false, silent: {} }
+  await page.route(`${server.url}api/v1/dead-letters/errors`, (route) => route.fulfill({ json }))
   const read = page.waitForResponse(/dead-letters/)
   await open({
     ...rest,
@@ -430,11 +430,13 @@ describe('dead letters', () => {
   }
   /** Waits for the reload, so that a later change of the recording does not leak into its response. */
   const press = async (name: string): Promise<void> => {
-    const askedAgain = page.waitForResponse(/dead-letters\??$/)
+    const askedAgain = page.waitForResponse(/dead-letters\/errors$/)
     await orders().getByRole('button', { name }).click()
     await askedAgain
   }
-  const query = { application: 'shop', reason: 'ERR_NODOSUM_REMOTE_ERROR', method: 'placed' }
+  const reason = 'ERR_NODOSUM_REMOTE_ERROR'
+  const beforeMs = Number(recordCluster('failed', 6).letters[4]?.diedMs) + 1
+  const query = { application: 'shop', reason, errorId: reason, beforeMs }
 
   it('are grouped by error, and show payloads only with the payloads scope', async () => {
     server.scopes = ['read', 'payloads']

@@ -2,7 +2,14 @@
 
 export type { CanaryReport } from './core/canary-report.ts'
 export type { ClusterEvent, History } from './core/cluster-report.ts'
-export type { LetterCount, LetterPage, LetterQuery, OpenedLetter } from './core/dead-letter.ts'
+export type {
+  LetterCount,
+  LetterError,
+  LetterErrors,
+  LetterPage,
+  LetterQuery,
+  OpenedLetter,
+} from './core/dead-letter.ts'
 export type { HubRow } from './core/hub-report.ts'
 export type { JobOverview } from './core/job-overview.ts'
 export type { LockReport } from './core/lock-report.ts'

@@ -1,6 +1,7 @@
 import type { AbortSignal, ControlCaller, Tracing } from '@nodosum/kernel'
 import type { HistogramSnapshot } from '@nodosum/kernel/internal'
 import type { CanaryCounts, CanaryWatch } from './core/canary-report.ts'
+import type { DeadLetter } from './core/dead-letter.ts'
 import type { SlowRequest } from './core/node-report.ts'
 import type { ClusterJobs, DeadLetterBox, JobInspector, PendingRequests } from './ports.ts'
 
@@ -56,7 +57,9 @@ export interface NodeJobs {
   } | null
   readonly isStoreShared: boolean
   /** The dead letters that the access rules let the caller read. */
-  deadLettersFor(caller: ControlCaller): Omit<DeadLetterBox, 'isShared'>
+  deadLettersFor(caller: ControlCaller): Omit<DeadLetterBox, 'isShared'> & {
+    matching(matches: (letter: DeadLetter) => boolean): Omit<DeadLetterBox, 'isShared'>
+  }
   readonly jobs: ClusterJobs
   readonly jobInspector: JobInspector
   openOutbox(): Promise<unknown>

@@ -149,9 +149,13 @@ export interface AdminNode {
    * Resolves with null if this node has no job store.
    *
    * @param peer limits the result to what that node may read. Default: this node.
+   * @param matches limits it to these dead letters
    * @throws if the store cannot be opened
    */
-  openDeadLetters(peer?: ControlCaller): Promise<DeadLetterBox | null>
+  openDeadLetters(
+    peer?: ControlCaller,
+    matches?: (letter: DeadLetter) => boolean,
+  ): Promise<DeadLetterBox | null>
   /**
    * Copies this node's jobs to a new file and returns its path, or null if there is nothing to
    * copy. The caller deletes the file.

@@ -1,7 +1,14 @@
-import type { LetterCount, LetterPage, LetterQuery, OpenedLetter } from '@nodosum/admin/internal'
-import type { Letter } from '../cluster/letter-groups.ts'
+import type {
+  LetterCount,
+  LetterErrors,
+  LetterPage,
+  LetterQuery,
+  OpenedLetter,
+} from '@nodosum/admin/internal'
 import { unreadStores } from '../summaries/dead-letters.ts'
 import { call, Problem } from './admin-api.ts'
+
+export type Letter = LetterPage['letters'][number]
 
 /** The timeout is long because a node may have to scan its whole store. */
 const timeoutMs = 60_000
@@ -9,20 +16,13 @@ const timeoutMs = 60_000
 /** The export limit, to bound browser memory. The CLI has no limit. */
 export const exportedMax = 10_000
 
-/** Fetches the first pages of the cluster's dead letters and merges them. */
-export async function readDeadLetters(pagesMax: number): Promise<LetterPage> {
-  let whole: LetterPage = { letters: [], next: null, silent: {} }
-  let pages = 0
-  for await (const { letters, silent, ...rest } of pagesOf({})) {
-    whole = {
-      letters: [...whole.letters, ...letters],
-      ...rest,
-      silent: { ...whole.silent, ...silent },
-    }
-    pages += 1
-    if (pages === pagesMax) break
-  }
-  return whole
+export function readLetterErrors(): Promise<LetterErrors> {
+  return ask('GET', '/errors')
+}
+
+/** Fetches the first page of the matches. */
+export function readDeadLetters(query: LetterQuery): Promise<LetterPage> {
+  return ask('GET', `?${searchOf(query)}`)
 }
 
 /** Fetches one dead letter with all its failures and, if permitted, its payload. */
@@ -79,14 +79,17 @@ export async function exportDeadLetters(
 }
 
 async function* pagesOf(query: LetterQuery): AsyncGenerator<LetterPage> {
-  const given = Object.entries(query).map(([name, value]) => [name, String(value)])
-  const wanted = new URLSearchParams(given)
+  const wanted = searchOf(query)
   for (;;) {
     const page = await ask<LetterPage>('GET', `?${wanted}`)
     yield page
     if (page.next === null) return
     wanted.set('after', page.next)
   }
+}
+
+function searchOf(query: LetterQuery): URLSearchParams {
+  return new URLSearchParams(Object.entries(query).map(([name, value]) => [name, String(value)]))
 }
 
 function ask<T>(method: string, path: string, body?: unknown): Promise<T> {

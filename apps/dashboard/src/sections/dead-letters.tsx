@@ -1,16 +1,18 @@
-import type { ClusterEvent, LetterPage } from '@nodosum/admin/internal'
+import type { ClusterEvent, LetterError, LetterErrors } from '@nodosum/admin/internal'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { errorOf, type LetterGroup, letterGroups } from '../cluster/letter-groups.ts'
 import { count } from '../format/quantities.ts'
 import { moment } from '../format/times.ts'
-import { readDeadLetters } from '../live/dead-letters.ts'
+import { readLetterErrors } from '../live/dead-letters.ts'
 import { useRowLimit } from '../parts/row-limit.tsx'
 import { Section } from '../parts/section.tsx'
-import { deadLettersSummary } from '../summaries/dead-letters.ts'
+import { deadLettersSummary, letterErrorText } from '../summaries/dead-letters.ts'
+import { queueName } from '../summaries/jobs.ts'
 import { LetterActions, type LetterPermissions } from './letter-actions.tsx'
 
 /** Throttles refreshes: scanning all stores is costly, and dead letters may arrive every second. */
 const pauseMs = 5_000
+/** Keeps the stores busy for at most about a tenth of the time. */
+const pauseFactor = 10
 
 /** As long as a request may take, because a reload discards the response to the previous one. */
 const retryMs = 60_000
@@ -25,16 +27,14 @@ interface DeadLettersProps extends LetterPermissions {
 
 /** The dead letters, grouped by method and error. */
 export function DeadLetters({ events, isShown, onFound, ...shown }: DeadLettersProps) {
-  const [pagesMax, setPagesMax] = useState(1)
-  const { page, error, reload } = useDeadLetters(events, pagesMax)
-  const groups = letterGroups(page?.letters ?? [])
+  const { page, error, reload } = useDeadLetters(events)
+  const groups = page?.errors ?? []
   const { shown: rows, more } = useRowLimit(groups)
   const isFound = error !== null || (page !== null && !isCertainlyEmpty(page))
   useEffect(() => {
     if (isFound) onFound()
   }, [isFound])
   if (!isShown) return null
-  const hasMore = page !== null && page.next !== null
   const summary = page === null ? 'Loading…' : deadLettersSummary(page)
   const answer = error === null ? summary : `The dead letters cannot be read: ${error}`
   return (
@@ -51,82 +51,70 @@ export function DeadLetters({ events, isShown, onFound, ...shown }: DeadLettersP
             </thead>
             <tbody>
               {rows.map((group) => (
-                <Row
-                  key={`${group.what} ${group.reason}`}
-                  {...{ group, hasMore, reload, ...shown }}
-                />
+                <Row key={group.errorId} {...{ group, reload, ...shown }} />
               ))}
             </tbody>
           </table>
           {more}
         </div>
       )}
-      {hasMore && (
-        <button type="button" class="more-rows" onClick={() => setPagesMax(pagesMax + 1)}>
-          Load more
-        </button>
-      )}
     </Section>
   )
 }
 
-function isCertainlyEmpty({ letters, silent, isRestricted }: LetterPage): boolean {
-  return letters.length === 0 && Object.keys(silent).length === 0 && !isRestricted
+function isCertainlyEmpty({ count, silent, isRestricted }: LetterErrors): boolean {
+  return count === 0 && Object.keys(silent).length === 0 && !isRestricted
 }
 
 interface RowProps extends Omit<DeadLettersProps, 'events' | 'isShown' | 'onFound'> {
-  readonly group: LetterGroup
-  /** Whether there are more dead letters than the dashboard has loaded. */
-  readonly hasMore: boolean
+  readonly group: LetterError
   readonly reload: () => void
 }
 
-function Row({ group, hasMore, ...shown }: RowProps) {
+function Row({ group, ...shown }: RowProps) {
   const [isOpen, setIsOpen] = useState(false)
-  const { what, letters } = group
-  const [newest] = letters
-  if (newest === undefined) return null
   return (
     <tr>
       <td class="number">
         <b>
-          {count(letters.length)}
-          {hasMore && '+'}
+          {count(group.count)}
+          {group.isAtLeast && '+'}
         </b>
       </td>
       <td>
-        <b>{what}</b>
-        <small>{errorOf(newest)}</small>
+        <b>{queueName(group)}</b>
+        <small>{letterErrorText(group)}</small>
         <details onToggle={({ currentTarget }) => setIsOpen(currentTarget.open)}>
           <summary>Inspect, replay or delete</summary>
           {isOpen && <LetterActions {...{ group, ...shown }} />}
         </details>
       </td>
-      <td class="number soft wide-only">{moment(newest.diedMs, shown.atMs)}</td>
+      <td class="number soft wide-only">{moment(group.latestMs, shown.atMs)}</td>
     </tr>
   )
 }
 
-/** Loads the dead letters and reloads them after message events, at most once per `pauseMs`. */
-function useDeadLetters(events: readonly ClusterEvent[], pagesMax: number) {
-  const [page, setPage] = useState<LetterPage | null>(null)
+/** Loads the rows and reloads them after message events, at most once per `pauseMs`. */
+function useDeadLetters(events: readonly ClusterEvent[]) {
+  const [page, setPage] = useState<LetterErrors | null>(null)
   const [error, setError] = useState<string | null>(null)
   const [asked, setAsked] = useState(0)
-  const askedAt = useRef({ query: '', ms: Number.NEGATIVE_INFINITY })
   const last = events
     .filter(({ event }) => event.startsWith('message.'))
     .map(({ id, count: repeats }) => `${id} ${repeats}`)
     .join()
+  const latest = useRef(last)
+  latest.current = last
+  // A reload that the user triggered restarts the loop, and so skips the pause.
   useEffect(() => {
     let isWanted = true
-    // A reload that the user triggered skips the throttle.
-    const query = `${pagesMax} ${asked}`
-    const { query: before, ms } = askedAt.current
-    const waitMs = query === before ? ms + pauseMs - performance.now() : 0
-    const timer = setTimeout(
-      () => {
-        askedAt.current = { query, ms: performance.now() }
-        readDeadLetters(pagesMax).then(
+    let timer: ReturnType<typeof setTimeout> | undefined
+    let seen: string | null = null
+    const poll = async (): Promise<void> => {
+      const startedMs = performance.now()
+      if (seen !== latest.current) {
+        seen = latest.current
+        await readLetterErrors().then(
           (answer) => {
             if (!isWanted) return
             setPage(answer)
@@ -134,14 +122,16 @@ function useDeadLetters(events: readonly ClusterEvent[], pagesMax: number) {
           },
           ({ message }: Error) => isWanted && setError(message),
         )
-      },
-      Math.max(0, waitMs),
-    )
+      }
+      const waitMs = Math.max(pauseMs, (performance.now() - startedMs) * pauseFactor)
+      if (isWanted) timer = setTimeout(() => void poll(), Math.min(retryMs, waitMs))
+    }
+    void poll()
     return () => {
       isWanted = false
       clearTimeout(timer)
     }
-  }, [last, pagesMax, asked])
+  }, [asked])
   // No message event announces that a store can be read again.
   const isIncomplete = error !== null || Object.keys(page?.silent ?? {}).length > 0
   useEffect(() => {
@@ -149,5 +139,5 @@ function useDeadLetters(events: readonly ClusterEvent[], pagesMax: number) {
     const timer = setInterval(() => setAsked((count) => count + 1), retryMs)
     return () => clearInterval(timer)
   }, [isIncomplete])
-  return { page, error, reload: () => setAsked(asked + 1) }
+  return { page, error, reload: () => setAsked((count) => count + 1) }
 }

@@ -1,19 +1,21 @@
-import type { LetterCount, LetterQuery, OpenedLetter } from '@nodosum/admin/internal'
+import type { LetterCount, LetterError, LetterQuery, OpenedLetter } from '@nodosum/admin/internal'
 import { useEffect, useState } from 'preact/hooks'
-import type { Letter, LetterGroup } from '../cluster/letter-groups.ts'
 import { list, plural } from '../format/names.ts'
 import { moment } from '../format/times.ts'
 import {
   countDeadLetters,
   exportDeadLetters,
   exportedMax,
+  type Letter,
   openLetter,
   purgeDeadLetters,
+  readDeadLetters,
   replayDeadLetters,
 } from '../live/dead-letters.ts'
 import { ConfirmedAction } from '../parts/confirmed-action.tsx'
 import { useRowLimit } from '../parts/row-limit.tsx'
 import { unreadStores } from '../summaries/dead-letters.ts'
+import { queueName } from '../summaries/jobs.ts'
 
 const lettersAtOnce = 5
 
@@ -24,7 +26,7 @@ export interface LetterPermissions {
 }
 
 interface LetterActionsProps extends LetterPermissions {
-  readonly group: LetterGroup
+  readonly group: LetterError
   readonly atMs: number
   /** Called after the dead letters have changed. */
   readonly reload: () => void
@@ -32,15 +34,24 @@ interface LetterActionsProps extends LetterPermissions {
 
 /** The dead letters of one group, with bulk actions. */
 export function LetterActions({
-  group,
+  group: current,
   atMs,
   mayManageJobs,
   canViewPayloads,
   reload,
 }: LetterActionsProps) {
-  const { shown, more } = useRowLimit(group.letters, lettersAtOnce)
-  const { application, method, reason } = group
-  const query = { application, reason, ...(method !== null && { method }) }
+  // What the user confirms must not grow while they type.
+  const [group, setGroup] = useState(current)
+  const { application, reason, errorId, latestMs } = group
+  const query = { application, reason, errorId, beforeMs: Math.floor(latestMs) + 1 }
+  const [letters, setLetters] = useState<readonly Letter[] | string>('Loading…')
+  useEffect(() => {
+    void readDeadLetters(query)
+      .then((page) => page.letters, errorText)
+      .then(setLetters)
+  }, [group])
+  const { shown, more } = useRowLimit(typeof letters === 'string' ? [] : letters, lettersAtOnce)
+  const what = queueName(group)
   return (
     <div class="letter-desk">
       <ul>
@@ -51,8 +62,25 @@ export function LetterActions({
         ))}
       </ul>
       {more}
-      <Export name={group.what} {...{ query, canViewPayloads }} />
-      {mayManageJobs && <Decision what={group.what} {...{ query, reload }} />}
+      {typeof letters === 'string' ? (
+        <p class="soft">{letters}</p>
+      ) : (
+        letters.length < group.count && (
+          <p class="soft">{`This list has only ${letters.length} of them.`}</p>
+        )
+      )}
+      {(current.count !== group.count || current.latestMs !== latestMs) && (
+        <p>
+          This row has changed. Jobs that died after you opened it are left alone.{' '}
+          <button type="button" class="button" onClick={() => setGroup(current)}>
+            Update
+          </button>
+        </p>
+      )}
+      <Export name={what} {...{ query, canViewPayloads }} />
+      {mayManageJobs && (
+        <Decision key={`${group.count} ${latestMs}`} {...{ what, group, query, reload }} />
+      )}
     </div>
   )
 }
@@ -148,12 +176,13 @@ function Export({ name, query, canViewPayloads }: ExportProps) {
 
 interface DecisionProps {
   readonly what: string
+  readonly group: LetterError
   readonly query: LetterQuery
   readonly reload: () => void
 }
 
 /** The replay and delete actions. Counts the matches in the whole cluster first. */
-function Decision({ what, query, reload }: DecisionProps) {
+function Decision({ what, group, query, reload }: DecisionProps) {
   const [counted, setCounted] = useState<LetterCount | string>('Counting…')
   useEffect(() => {
     void countDeadLetters(query).catch(errorText).then(setCounted)
@@ -165,6 +194,8 @@ function Decision({ what, query, reload }: DecisionProps) {
     : ''
   const jobs = `${plural(counted.count, 'job')} for ${what}`
   const where = `${counted.count === 0 && skipped ? '' : `Stored on ${list(Object.keys(nodes))}.`}${unreadStores(silent)}${skips}`
+  // A replay also omits jobs whose own id has been enqueued again, which only the row counts.
+  const deleted = Math.max(group.count, counted.count + (skipped?.count ?? 0))
   const application = query.application ?? ''
   const change = async (work: Promise<LetterCount>): Promise<void> => {
     const done = await work
@@ -172,6 +203,7 @@ function Decision({ what, query, reload }: DecisionProps) {
     const unread = unreadStores(done.silent)
     if (unread !== '')
       throw new Error(`Incomplete: applied to ${plural(done.count, 'job')}.${unread}`)
+    if (done.count === 0) throw new Error('No job was changed.')
   }
   return (
     <>
@@ -186,7 +218,7 @@ function Decision({ what, query, reload }: DecisionProps) {
       <ConfirmedAction
         name={application}
         verb="Delete"
-        title={`Delete ${plural(counted.count + (skipped?.count ?? 0), 'job')} for ${what}`}
+        title={`Delete ${plural(deleted, 'job')} for ${what}`}
         text="This cannot be undone. Export the jobs first to keep a copy."
         done="Deleted."
         act={() => change(purgeDeadLetters(query))}

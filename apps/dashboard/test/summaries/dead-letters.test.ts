@@ -1,27 +1,26 @@
 import { describe, expect, it } from 'vitest'
-import { errorOf, type Letter, letterGroups } from '../../src/cluster/letter-groups.ts'
-import { deadLettersSummary } from '../../src/summaries/dead-letters.ts'
-import { recordCluster } from '../recorded-cluster.ts'
+import { deadLettersSummary, letterErrorText } from '../../src/summaries/dead-letters.ts'
 
-const { letters } = recordCluster('failed', 6)
+const row = {
+  ...{ errorId: 'a', application: 'mail', method: 'send', reason: 'ERR_NODOSUM_REMOTE_ERROR' },
+  ...{ text: 'unknown user', count: 7, isAtLeast: false, latestMs: 1 },
+}
+const seven = { errors: [row], count: 7, isAtLeast: false, silent: {} }
 
 describe('dead letters', () => {
-  it('are counted in a sentence that names missing nodes', () => {
-    expect(deadLettersSummary({ letters, next: null, silent: {} })).toBe(
+  it('are counted in a sentence that names what is missing', () => {
+    expect(deadLettersSummary(seven)).toBe(
       'Seven dead letters are waiting to be replayed or deleted.',
     )
-    expect(deadLettersSummary({ letters, next: '7@shop-1', silent: {} })).toMatch(
-      /^More than seven/,
-    )
+    expect(deadLettersSummary({ ...seven, isAtLeast: true })).toMatch(/^At least seven/)
+    expect(deadLettersSummary({ ...seven, count: 9 })).toMatch(/omit two with rarer errors/)
     const silent = { 'shop-2': 'it does not answer' }
-    const none = deadLettersSummary({ letters: [], next: null, silent })
+    const none = deadLettersSummary({ ...seven, errors: [], count: 0, silent })
     expect(none).toMatch(/^It is unknown .* Excludes shop-2 \(it does not answer\)\.$/)
   })
 
-  it('are grouped by error, newest first', () => {
-    const groups = letterGroups(letters)
-    expect(groups.map(({ what }) => what)).toEqual(['mail', 'shop/placed'])
-    expect(groups[1]?.letters).toEqual(letters.slice(0, 5).reverse())
-    expect(errorOf(groups[0]?.letters[0] as Letter)).toBe('nobody ran mail in time')
+  it('stand for any error if their texts are hidden', () => {
+    expect(letterErrorText(row)).toBe('unknown user')
+    expect(letterErrorText({ ...row, text: null })).toMatch(/^Any error with the code ERR_/)
   })
 })

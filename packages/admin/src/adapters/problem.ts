@@ -68,7 +68,10 @@ export function problemOf(error: unknown): Problem {
   }
   const { code, message } = error
   const status = statusOfCode[code] ?? statusOfClass[errorCatalog[code].class]
-  return new Problem(status, errorCatalog[code].meaning, { code, detail: message })
+  // That code's meaning lists every kind of store, and the message names the one that failed.
+  const title =
+    code === 'ERR_NODOSUM_STORE_FAILED' ? 'The store failed' : errorCatalog[code].meaning
+  return new Problem(status, title, { code, detail: message })
 }
 
 export function problemResponse({ status, title, message, code, headers }: Problem): Response {

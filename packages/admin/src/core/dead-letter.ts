@@ -35,17 +35,21 @@ export interface LetterQuery {
   readonly method?: string | undefined
   readonly reason?: string | undefined
   readonly beforeMs?: number | undefined
+  /** Of a `LetterError`. Nodes that do not know this field reject the query. */
+  readonly errorId?: string | undefined
 }
 
 /** An operation on a node's dead letters. */
-export type DeadLetterOperation =
+export type DeadLetterOperation = {
+  /** Whether the caller has the `payloads` scope. */
+  readonly payloads?: boolean
+} & (
+  | { readonly what: 'errors' }
   | {
       readonly what: 'list'
       readonly query: LetterQuery
       readonly after: number
       readonly limit: number
-      /** Whether the caller has the `payloads` scope. */
-      readonly payloads: boolean
     }
   | { readonly what: 'read'; readonly messageId: string }
   | { readonly what: 'count'; readonly query: LetterQuery; readonly force?: true }
@@ -56,6 +60,26 @@ export type DeadLetterOperation =
       readonly perSecond: number
       readonly force?: true
     }
+)
+
+/** The dead letters of one method that died of one error. */
+export interface LetterError extends Pick<DeadLetter, 'application' | 'method' | 'reason'> {
+  readonly errorId: string
+  /** With `…` for the numbers and ids, if those differ. Null if hidden: the row then covers any text. */
+  readonly text: string | null
+  readonly count: number
+  /** Whether a store may have more of them than it has counted. */
+  readonly isAtLeast: boolean
+  readonly latestMs: number
+}
+
+/** The most frequent errors of the cluster's dead letters. */
+export interface LetterErrors extends Pick<LetterPage, 'silent' | 'isRestricted'> {
+  readonly errors: readonly LetterError[]
+  /** All dead letters, including those with rarer errors. */
+  readonly count: number
+  readonly isAtLeast: boolean
+}
 
 /** A dead letter with its payload. */
 export interface OpenedLetter extends DeadLetter {

@@ -123,10 +123,11 @@ export function createAdminNode(node: AdminNodeDependencies): AdminNode {
       messaging.tap = tap
     },
     backUpMessages: async () => (hasStore() ? backUpToFile(jobs, node.dataDirectory) : null),
-    openDeadLetters: async (peer) => {
+    openDeadLetters: async (peer, matches) => {
       if (!hasStore()) return null
       await jobs.openOutbox()
-      const deadLetters = jobs.deadLettersFor(peer ?? { from: node.nodeId })
+      const all = jobs.deadLettersFor(peer ?? { from: node.nodeId })
+      const deadLetters = matches ? all.matching(matches) : all
       return {
         isShared: jobs.isStoreShared,
         list: (page) => deadLetters.list(page),

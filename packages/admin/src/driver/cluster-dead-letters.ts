@@ -3,6 +3,7 @@ import type {
   DeadLetter,
   DeadLetterOperation,
   LetterCount,
+  LetterErrors,
   LetterPage,
   LetterQuery,
   OpenedLetter,
@@ -11,6 +12,7 @@ import { isPresent } from '../core/node-report.ts'
 import { type DeadLettersRequest, isObject } from '../core/peer-protocol.ts'
 import type { AdminNode } from '../ports.ts'
 import { onBehalfOf } from './forwarded-actions.ts'
+import { mergeErrors, type StoreErrors } from './letter-errors.ts'
 import { noAdminReason, responseOrReason } from './response-or-reason.ts'
 
 /** The timeout is long because a node may have to scan its whole store. */
@@ -101,6 +103,17 @@ export class ClusterDeadLetters {
     return { letters, next, silent }
   }
 
+  /** @param payloads whether the caller has the `payloads` scope */
+  async errors(payloads: boolean): Promise<LetterErrors> {
+    const found: StoreErrors[] = []
+    const errors = (): DeadLetterOperation => ({ what: 'errors', payloads })
+    const silent = await this.#query(await this.#stores(), errors, null, ({ result }) => {
+      if (isObject(result)) found.push(result as unknown as StoreErrors)
+      return true
+    })
+    return { ...mergeErrors(found), silent }
+  }
+
   /** Reads a dead letter with its payload. `letter` is null if no node returns it. */
   async read(
     messageId: string,
@@ -186,6 +199,15 @@ export class ClusterDeadLetters {
           ? this.#handleLocally(request)
           : this.#node.ask(node, onBehalfOf(this.#user, request), { timeoutMs: requestTimeoutMs }),
       )
+      // A node has no result for an operation that it does not know.
+      if (
+        typeof answer !== 'string' &&
+        request.letters.what === 'errors' &&
+        answer.result === undefined
+      ) {
+        reasons.push([node, 'runs an older release; use nodosum dead-letters'])
+        continue
+      }
       if (typeof answer !== 'string')
         return {
           node,
@@ -194,7 +216,7 @@ export class ClusterDeadLetters {
           skipped: answer.skipped,
         }
       // If a peer refuses a change, the other stores may still make it.
-      const isRead = request.letters.what === 'read' || request.letters.what === 'list'
+      const isRead = ['read', 'list', 'errors'].includes(request.letters.what)
       if ((node === self || isRead) && answer.startsWith(deniedPrefix))
         throw new NodosumError('ERR_NODOSUM_ACL_DENIED', answer.slice(deniedPrefix.length))
       // A node with a silent database cannot respond either.

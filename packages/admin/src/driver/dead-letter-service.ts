@@ -1,9 +1,15 @@
 import { type ControlCaller, isNodosumError, type Logger } from '@nodosum/kernel'
 import { errorFields } from '@nodosum/kernel/internal'
-import type { DeadLetterOperation, LetterQuery, OpenedLetter } from '../core/dead-letter.ts'
+import type {
+  DeadLetter,
+  DeadLetterOperation,
+  LetterQuery,
+  OpenedLetter,
+} from '../core/dead-letter.ts'
 import type { DeadLettersRequest } from '../core/peer-protocol.ts'
 import { payloadsRemedy, redactLetter, withoutStack } from '../core/redaction.ts'
 import type { AdminNode, DeadLetterBox } from '../ports.ts'
+import { countErrors, errorOf } from './letter-errors.ts'
 
 /** Peers compare this text, so it must not change. */
 export const payloadsDisabledReason = 'payload access is disabled; set admin.tokens.payloads'
@@ -29,15 +35,19 @@ export class DeadLetterService {
   /** Resolves with the result, or with a human-readable reason for the failure. */
   async answer(
     node: AdminNode,
-    { letters: operation, skipsShared }: DeadLettersRequest,
+    { letters: requested, skipsShared }: DeadLettersRequest,
     peer?: ControlCaller,
   ): Promise<DeadLettersResponse | { readonly problem: string }> {
     try {
-      const box = await node.openDeadLetters(peer)
-      if (box === null) return { result: null, isShared: false }
-      const { isShared } = box
       // This node's own routes have checked the caller's scopes.
       const showsPayloads = peer === undefined || this.showsPayloads
+      const showsText = showsPayloads && requested.payloads === true
+      const { errorId, ...query } = 'query' in requested ? requested.query : ({} as LetterQuery)
+      const operation = { ...requested, query }
+      const matches = (letter: DeadLetter) => errorOf(letter, showsText).errorId === errorId
+      const box = await node.openDeadLetters(peer, errorId === undefined ? undefined : matches)
+      if (box === null) return { result: null, isShared: false }
+      const { isShared } = box
       if (operation.what === 'read' && !showsPayloads) {
         const found = await box.list({ messageId: operation.messageId, after: 0, limit: 1 })
         if (found.length === 0) return { result: null, isShared }
@@ -60,6 +70,8 @@ export class DeadLetterService {
     showsPayloads: boolean,
   ): Promise<unknown> {
     switch (operation.what) {
+      case 'errors':
+        return await countErrors(box, showsPayloads && operation.payloads === true)
       case 'list': {
         const { query, after, limit } = operation
         const stored = await box.list({ ...query, after, limit })

@@ -16,8 +16,8 @@ export function storeOnlyNode(
     ...node,
     members: () => [{ ...self, state: 'alive' }],
     jobs: withoutWorkers(node.jobs),
-    openDeadLetters: async (peer) => {
-      const box = await node.openDeadLetters(peer)
+    openDeadLetters: async (peer, matches) => {
+      const box = await node.openDeadLetters(peer, matches)
       if (box === null) return null
       return {
         ...box,

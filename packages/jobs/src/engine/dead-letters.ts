@@ -1,4 +1,4 @@
-import type { Audit, DeadLetter, DeadLetterFilter, MessageStore } from '@nodosum/kernel'
+import type { DeadLetter, DeadLetterFilter, MessageStore } from '@nodosum/kernel'
 import type { AuditAction } from '@nodosum/kernel/internal'
 import { neverExpiresInMs, sleep } from '@nodosum/kernel/internal'
 import {
@@ -85,6 +85,7 @@ interface DeadLettersDependencies<Letter extends DeadLetterSummary = DeadLetterS
   wake(): void
   /** Set if access rules may hide some of the dead letters. */
   readonly access?: ReadAccess | undefined
+  matches?(letter: Letter): boolean
 }
 
 /** What the access rules let the caller read. */
@@ -125,6 +126,11 @@ export class DeadLetters<Letter extends DeadLetterSummary> {
       const queue = await (await open()).deadLetters.#open()
       return { ...queue, access: access?.(queue.store.isShared === true) }
     }, authorize)
+  }
+
+  /** Returns a view whose `list`, `export`, `replay` and `purge` cover only the matches. @internal */
+  matching(matches: (letter: Letter) => boolean): DeadLetters<Letter> {
+    return new DeadLetters(async () => ({ ...(await this.#open()), matches }), this.#authorize)
   }
 
   /**
@@ -195,10 +201,15 @@ export class DeadLetters<Letter extends DeadLetterSummary> {
     if (!dryRun) this.#authorize?.('replay dead letters')
     const queue = await this.#open()
     const { store, scheduler, logger } = queue
-    if (!dryRun) await writeAudit(queue.audit, 'dead_letters.replay', options)
+    if (!dryRun) await writeAudit(queue, 'dead_letters.replay', options)
     const beforeMs = Math.min(options.beforeMs ?? Number.MAX_SAFE_INTEGER, scheduler.wallMs() + 1)
     const batchSize = Math.min(pageMax, Math.ceil(perSecond / replayBatchesPerSecond))
-    const pages = pagesOf(queue, { ...options, beforeMs }, dryRun ? pageMax : batchSize)
+    const size = dryRun ? pageMax : batchSize
+    // The matches of a view may be far apart, so it reads whole pages.
+    const pages = split(
+      pagesOf(queue, { ...options, beforeMs }, queue.matches ? pageMax : size),
+      size,
+    )
     let count = 0
     let pauseMs = 0
     for await (const page of pages) {
@@ -232,7 +243,7 @@ export class DeadLetters<Letter extends DeadLetterSummary> {
     this.#authorize?.('purge dead letters')
     const queue = await this.#open()
     const { store, logger } = queue
-    await writeAudit(queue.audit, 'dead_letters.purge', query)
+    await writeAudit(queue, 'dead_letters.purge', query)
     let count = 0
     if (!isFiltered(queue, query)) count = await store.purge(filterOf(query))
     else {
@@ -246,9 +257,9 @@ export class DeadLetters<Letter extends DeadLetterSummary> {
   }
 }
 
-/** The store can apply neither the filter by method nor the access rules. */
-function isFiltered({ access }: DeadLettersDependencies, { method }: DeadLetterQuery): boolean {
-  return access !== undefined || method !== undefined
+/** The store cannot apply these filters. */
+function isFiltered(queue: DeadLettersDependencies, { method }: DeadLetterQuery): boolean {
+  return queue.access !== undefined || 'matches' in queue || method !== undefined
 }
 
 /** Yields the matches that the caller may read, page by page, and counts the others in `hidden`. A page may be short or empty. */
@@ -262,6 +273,7 @@ async function* pagesOf(
   const isMatch = (letter: DeadLetter): boolean => {
     const job = describe(format, letter)
     if (query.method !== undefined && job.method !== query.method) return false
+    if (queue.matches?.(job) === false) return false
     if (access === undefined) return true
     // Saying that there is no such dead letter would be false.
     if (query.messageId !== undefined) access.authorize(job)
@@ -279,6 +291,14 @@ async function* pagesOf(
     yield isFiltered(queue, query) ? letters.filter(isMatch) : letters
     if (letters.length < limit) return
   }
+}
+
+async function* split<Item>(
+  pages: AsyncIterable<readonly Item[]>,
+  size: number,
+): AsyncGenerator<readonly Item[], void, undefined> {
+  for await (const page of pages)
+    for (let start = 0; start < page.length; start += size) yield page.slice(start, start + size)
 }
 
 /** Returns null if the message has left the dead-letter queue. */
@@ -308,9 +328,22 @@ function filterOf({ messageId, application, reason, beforeMs }: DeadLetterQuery)
   return { id: messageId, application, reason, beforeMs }
 }
 
-async function writeAudit(audit: Audit, action: AuditAction, query: ReplayOptions): Promise<void> {
+async function writeAudit(
+  queue: DeadLettersDependencies,
+  action: AuditAction,
+  query: ReplayOptions,
+): Promise<void> {
   const { messageId, application, method, reason, beforeMs } = query
   const force = query.force || undefined
-  const what = JSON.stringify({ messageId, application, method, reason, beforeMs, force })
-  await audit.written({ action, outcome: 'allow', what, uri: null, nodeId: null, reason: '' })
+  const isOneError = 'matches' in queue || undefined
+  const what = JSON.stringify({
+    messageId,
+    application,
+    method,
+    reason,
+    beforeMs,
+    force,
+    isOneError,
+  })
+  await queue.audit.written({ action, outcome: 'allow', what, uri: null, nodeId: null, reason: '' })
 }

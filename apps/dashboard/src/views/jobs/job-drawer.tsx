@@ -47,7 +47,12 @@ export function JobDrawer({ messageId, view, onChange }: JobDrawerProps) {
       <p class="small soft">
         <code>{messageId}</code>
       </p>
-      {polled.isNotFound ? (
+      {polled.isNotFound && job !== null ? (
+        <p class="outcome">
+          <b>This job has left the queue.</b> It has completed, or was cancelled or deleted, unless
+          the node that stores it has stopped. Only a method with a keepMs keeps finished jobs.
+        </p>
+      ) : polled.isNotFound ? (
         <p class="outcome">
           <b>No running node stores this job.</b> A job is deleted when it completes or is
           cancelled, unless its method has a keepMs.

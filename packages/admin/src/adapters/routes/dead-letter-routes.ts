@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { LetterCount, LetterPage } from '../../core/dead-letter.ts'
+import type { LetterCount, LetterErrors, LetterPage } from '../../core/dead-letter.ts'
 import { payloadsRemedy } from '../../core/redaction.ts'
 import type { AdminService } from '../../driver/admin-service.ts'
 import { payloadsDisabledReason } from '../../driver/dead-letter-service.ts'
@@ -59,6 +59,29 @@ const letterCount: z.ZodType<LetterCount> = z.object({
   isRestricted,
 })
 
+const isAtLeast = z.boolean().describe('Whether there may be more than `count`')
+
+const letterErrors: z.ZodType<LetterErrors> = z.object({
+  errors: z.array(
+    letter.pick({ application: true, method: true, reason: true }).extend({
+      errorId: z.string(),
+      text: z
+        .string()
+        .nullable()
+        .describe(
+          'With … for numbers and ids that differ. Null if hidden, which stands for any text.',
+        ),
+      count: z.number().int(),
+      isAtLeast,
+      latestMs: at,
+    }),
+  ),
+  count: z.number().int().describe('All dead letters, including those with rarer errors'),
+  isAtLeast,
+  silent,
+  isRestricted,
+})
+
 const text = z.string().min(1).optional()
 
 /** Filter fields, shared by the query string and the body. */
@@ -67,10 +90,18 @@ const filter = {
   application: text,
   method: text,
   reason: text.describe('An error code'),
+  errorId: text.describe(`From ${path}/errors, read with the same scopes`),
 }
 const before = 'Only jobs dead-lettered before this Unix time in milliseconds'
 const bodyFilter = { ...filter, beforeMs: z.number().min(0).optional().describe(before) }
-const filterFields = ['messageId', 'application', 'method', 'reason', 'beforeMs'] as const
+const filterFields = [
+  'messageId',
+  'application',
+  'method',
+  'reason',
+  'errorId',
+  'beforeMs',
+] as const
 
 /** Routes for the dead letters of the whole cluster. */
 export function deadLetterRoutes(service: AdminService): readonly ApiRoute[] {
@@ -102,6 +133,20 @@ export function deadLetterRoutes(service: AdminService): readonly ApiRoute[] {
         )
         if (found !== null) return Response.json({ ...found, ...restriction(service) })
         throw invalidRequest('after must be the `next` cursor of the previous page.')
+      },
+    }),
+    apiRoute({
+      method: 'get',
+      path: `${path}/errors`,
+      scope: 'read',
+      summary: 'Count the dead letters of all nodes by method and error.',
+      answer: {
+        description: 'The most frequent errors first. Their texts need the payloads scope.',
+        schema: letterErrors,
+      },
+      run: async ({ scopes }) => {
+        const found = await service.deadLetters.errors(scopes.includes('payloads'))
+        return Response.json({ ...found, ...restriction(service) })
       },
     }),
     apiRoute({
@@ -159,16 +204,17 @@ export function deadLetterRoutes(service: AdminService): readonly ApiRoute[] {
           'The number of matches. The replay continues in the background. The status is 409 if `messageId` names a job that needs `force`.',
         schema: letterCount,
       },
-      run: async ({ body: { dryRun, perSecond, force, ...query }, user }) => {
+      run: async ({ body: { dryRun, perSecond, force, ...query }, user, scopes }) => {
         if (force && query.messageId === undefined)
           throw invalidRequest('force applies to one job, so pass its messageId.')
         const forced = force ? { force } : {}
+        const payloads = scopes.includes('payloads')
         const count = await service
           .deadLettersFor(user)
           .count(
             dryRun
-              ? { what: 'count', query, ...forced }
-              : { what: 'replay', query, perSecond, ...forced },
+              ? { what: 'count', query, payloads, ...forced }
+              : { what: 'replay', query, payloads, perSecond, ...forced },
           )
         if (dryRun || query.messageId === undefined || count.skipped === undefined)
           return counted(count)
@@ -184,8 +230,12 @@ export function deadLetterRoutes(service: AdminService): readonly ApiRoute[] {
       body: z.strictObject(bodyFilter),
       audited: filterFields,
       answer: { description: 'The number deleted', schema: letterCount },
-      run: async ({ body: query, user }) =>
-        counted(await service.deadLettersFor(user).count({ what: 'purge', query })),
+      run: async ({ body: query, user, scopes }) =>
+        counted(
+          await service
+            .deadLettersFor(user)
+            .count({ what: 'purge', query, payloads: scopes.includes('payloads') }),
+        ),
     }),
   ]
 }

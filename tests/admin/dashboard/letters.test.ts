@@ -1,0 +1,93 @@
+// @module-tag release
+/** A row of dead letters counts, replays and deletes only the jobs with the error that it shows. */
+
+import { contract, job } from 'nodosum'
+import { expect, it } from 'vitest'
+import { z } from 'zod'
+import { postgresStore } from '../../../packages/store/src/index.ts'
+import { patienceMs } from '../../../tools/test-support/src/patience.ts'
+import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
+import { settled } from '../../../tools/test-support/src/settled.ts'
+import { scratch, startNode } from '../../support/start-nodes.ts'
+import { oneBrowser } from './browser.ts'
+
+const newPage = oneBrowser()
+const server = onePostgres()
+const patience = { timeout: patienceMs }
+const mail = contract('mail', { send: job({ payload: z.string(), attempts: 1 }) })
+const tokens = { jobs: 'j'.repeat(32), operate: 'o'.repeat(32), payloads: 'o'.repeat(32) }
+let clusters = 0
+
+async function start(token: string) {
+  const seen = { ran: [] as string[], isBroken: true }
+  const send = (error: string): void => {
+    if (seen.isBroken) throw new Error(error)
+    seen.ran.push(error)
+  }
+  const options = {
+    cluster: `letters-${++clusters}`,
+    profile: 'development',
+    developmentDirectory: scratch(),
+    store: postgresStore((await server()).pool),
+    admin: { port: 0, tokens },
+  } as const
+  const web = await startNode({ ...options, nodeId: 'web' })
+  const applications = [mail.implement({ send })]
+  await settled([web, await startNode({ ...options, nodeId: 'worker', applications })])
+  const dead = async () => (await web.jobs.count())[0]?.dead ?? 0
+  const kill = async (errors: readonly string[]) => {
+    const before = await dead()
+    const jobs = await Promise.all(errors.map((error) => web.enqueue(mail.send, error)))
+    await expect.poll(dead, patience).toBe(before + errors.length)
+    return jobs
+  }
+  const page = await newPage({ extraHTTPHeaders: { authorization: `Bearer ${token}` } })
+  const rows = page.locator('#dead tbody tr')
+  const counts = () => rows.locator('td:first-child').allTextContents()
+  const prepare = async (error: string, title: string) => {
+    const row = rows.filter({ hasText: error })
+    await row.getByText('Inspect, replay or delete').click()
+    await row.getByRole('textbox', { name: title }).fill('mail')
+    return () => row.getByRole('button', { name: title.split(' ')[0] as string }).click()
+  }
+  return { web, page, seen, rows, counts, dead, kill, prepare }
+}
+
+it('keeps errors apart, and spares jobs that die after the confirmation was drawn', async () => {
+  const { web, page, seen, counts, dead, kill, prepare } = await start(tokens.operate)
+  await kill(Array.from({ length: 1_100 }, (_, index) => `unknown user ${index}`))
+  await kill(['status 503', 'status 503'])
+  await kill(['status 404'])
+  await page.goto(`${web.adminUrl}/#dead`)
+  await expect.poll(counts, patience).toEqual(['1,100', '2', '1'])
+  const remove = await prepare('unknown user …', 'Delete 1,100')
+  await kill(['unknown user 7'])
+  await remove()
+  await expect.poll(dead, patience).toBe(4)
+  seen.isBroken = false
+  await (await prepare('status 503', 'Replay 2'))()
+  await expect.poll(() => seen.ran, patience).toEqual(['status 503', 'status 503'])
+  const left = (await web.deadLetters.list()).map(({ failures }) => failures[0]?.message)
+  expect(left).toEqual([expect.stringMatching(/status 404$/), expect.stringMatching(/user 7$/)])
+})
+
+it('says that a row covers any error text without the payloads scope', async () => {
+  const { web, page, rows, counts, dead, kill, prepare } = await start(tokens.jobs)
+  await kill(['unknown user', 'mailbox full'])
+  await page.goto(`${web.adminUrl}/#dead`)
+  await expect.poll(counts, patience).toEqual(['2'])
+  const remove = await prepare('Any error with the code ERR_NODOSUM_REMOTE_ERROR', 'Delete 2')
+  expect(await rows.textContent()).not.toMatch(/unknown user|mailbox/)
+  await remove()
+  await expect.poll(dead, patience).toBe(0)
+})
+
+it('says that a retried job has left the queue, if its method keeps nothing', async () => {
+  const { web, page, seen, kill } = await start(tokens.operate)
+  const [sent] = await kill(['unknown user'])
+  seen.isBroken = false
+  await page.goto(`${web.adminUrl}/#jobs?job=${encodeURIComponent(String(sent?.id))}`)
+  await page.getByRole('dialog').getByRole('button', { name: 'Retry', exact: true }).click()
+  await page.getByText('This job has left the queue.').waitFor()
+  expect(seen.ran).toEqual(['unknown user'])
+})
