@@ -79,7 +79,7 @@ export function JobsView(view: ViewProps) {
       {overview !== null && (
         <div class={isOld ? 'is-old' : undefined}>
           <Queues isStale={isOld} {...{ overview, problems, countedMs, methods, search }}>
-            {view.canViewPayloads && <FailingGroups {...{ overview, changes }} />}
+            <FailingGroups canViewPayloads={view.canViewPayloads} {...{ overview, changes }} />
           </Queues>
           {text !== '' && <SearchResults key={changes} {...{ text, methods, view }} />}
           {/* A search replaces the list, whose actions would cover more than was searched for. */}

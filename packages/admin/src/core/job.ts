@@ -108,6 +108,8 @@ export interface JobMatches extends Pick<JobPage, 'missing' | 'isRestricted'> {
   readonly incomplete: readonly string[]
   /** Set if the schedule or group may have further jobs, which a filtered list finds. */
   readonly hasMore?: true | undefined
+  /** Set if groups and schedules were not searched, because the caller lacks this scope. */
+  readonly missingScope?: 'payloads' | undefined
 }
 
 /** A node whose jobs are missing from a result. */

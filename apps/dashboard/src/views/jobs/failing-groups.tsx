@@ -7,11 +7,22 @@ import { jobsHash } from './jobs-hash.ts'
 
 const groupsShown = 6
 
+interface FailingGroupsProps {
+  readonly overview: JobOverview
+  readonly changes: number
+  readonly canViewPayloads: boolean
+}
+
 /** Says whose jobs are failing. The stores are asked only about a state that has jobs. */
-export function FailingGroups({ overview, changes }: { overview: JobOverview; changes: number }) {
-  return (['retrying', 'dead'] as const)
-    .filter((state) => overview.applications.some(({ counts }) => counts?.[state]))
-    .map((state) => <Groups key={state} {...{ state, changes }} />)
+export function FailingGroups({ overview, changes, canViewPayloads }: FailingGroupsProps) {
+  const states = (['retrying', 'dead'] as const).filter((state) =>
+    overview.applications.some(({ counts }) => counts?.[state]),
+  )
+  if (states.length > 0 && !canViewPayloads)
+    return (
+      <p class="failing-groups soft">Seeing whose jobs are failing needs the payloads scope.</p>
+    )
+  return states.map((state) => <Groups key={state} {...{ state, changes }} />)
 }
 
 function Groups({ state, changes }: { state: 'retrying' | 'dead'; changes: number }) {

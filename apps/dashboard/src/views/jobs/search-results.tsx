@@ -1,6 +1,6 @@
 import type { JobMatches, JobMethods } from '@nodosum/admin'
 import { useEffect } from 'preact/hooks'
-import { list, plural } from '../../format/names.ts'
+import { list } from '../../format/names.ts'
 import { wasTyped } from '../../live/navigation.ts'
 import { once, usePolled } from '../../live/polled.ts'
 import { useRowLimit } from '../../parts/row-limit.tsx'
@@ -8,6 +8,7 @@ import { Section } from '../../parts/section.tsx'
 import { withQuery } from '../../parts/url-query.ts'
 import { Banner } from '../../sections/banner.tsx'
 import { missingNotice, queueName, restrictedNotice } from '../../summaries/jobs.ts'
+import { searchSummary } from '../../summaries/search.ts'
 import { PollProblem, type ViewProps } from '../view.tsx'
 import { JobTable } from './job-table.tsx'
 import { jobsHash } from './jobs-hash.ts'
@@ -27,7 +28,14 @@ export function SearchResults({ text, methods, view }: SearchResultsProps) {
     withQuery('job-search', { id: text, related: 'true', previews: 'true' }),
     once,
   )
-  const { jobs = [], incomplete = [], missing = [], isRestricted, hasMore } = polled.data ?? {}
+  const {
+    jobs = [],
+    missingScope,
+    incomplete = [],
+    missing = [],
+    isRestricted,
+    hasMore,
+  } = polled.data ?? {}
   const queues = methods.filter((one) => comparable(queueName(one)).includes(comparable(text)))
   const name = text.trim()
   const lists = [
@@ -47,10 +55,6 @@ export function SearchResults({ text, methods, view }: SearchResultsProps) {
   useEffect(() => {
     if (!wasTyped()) document.getElementById(sectionId)?.scrollIntoView({ block: 'nearest' })
   }, [polled.data])
-  const found = [
-    jobs.length > 0 && plural(jobs.length, 'job'),
-    queues.length > 0 && plural(queues.length, 'method'),
-  ].filter(Boolean)
   const pending = polled.error === null ? 'Searching…' : 'The search failed.'
   const notices = [missingNotice(missing), isRestricted && restrictedNotice]
   return (
@@ -58,7 +62,9 @@ export function SearchResults({ text, methods, view }: SearchResultsProps) {
       id={sectionId}
       title="Search"
       summary={
-        polled.data === null ? pending : `Found ${found.join(' and ') || 'nothing'} for "${name}".`
+        polled.data === null
+          ? pending
+          : searchSummary(name, { jobs: jobs.length, methods: queues.length, missingScope })
       }
       note={
         <p>
@@ -80,11 +86,10 @@ export function SearchResults({ text, methods, view }: SearchResultsProps) {
         </p>
       )}
       {jobs.length > 0 && <JobTable {...{ jobs, view }} />}
-      {polled.data !== null && found.length === 0 && (
+      {polled.data !== null && jobs.length + queues.length === 0 && (
         <p>
           An id, a group or a schedule must match in full. A finished job is kept only for its
           method's keepMs.
-          {!view.canViewPayloads && ' Finding a group or a schedule needs the payloads scope.'}
         </p>
       )}
       {incomplete.length > 0 && (

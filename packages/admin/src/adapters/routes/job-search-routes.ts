@@ -78,6 +78,12 @@ export function jobSearchRoutes(service: AdminService): readonly ApiRoute[] {
             .literal(true)
             .optional()
             .describe('The schedule or group may have further jobs'),
+          missingScope: z
+            .literal('payloads')
+            .optional()
+            .describe(
+              'Groups and schedules were not searched, because the caller lacks this scope',
+            ),
           missing: missing.optional(),
           isRestricted,
         }),
@@ -134,7 +140,8 @@ async function search(
   const exact = await findByOwnId(service, query, bare)
   const withRelated =
     query.related === undefined ? exact.jobs.length === 0 : query.related === 'true'
-  if (!withRelated || !mayReadLabels || Buffer.byteLength(bare) > labelBytesMax) return exact
+  if (!withRelated || Buffer.byteLength(bare) > labelBytesMax) return exact
+  if (!mayReadLabels) return { ...exact, missingScope: 'payloads' }
   const related = await findRelated(service, bare, query.previews === 'true')
   const jobs = new Map(exact.jobs.map((job) => [job.messageId, job]))
   for (const job of related.jobs) if (!jobs.has(job.messageId)) jobs.set(job.messageId, job)
