@@ -193,7 +193,7 @@
   threats:
     - attack: read or change state without permission
       mitigation: Tokens or certificates, scoped to reading, payloads, managing jobs or operating. Without them the port listens on loopback only, and outside development serves only the probes and metrics. A client certificate is verified again on every request.
-      residualRisk: A port without tokens shows its metrics, with node and application names, to whoever a local proxy lets in. Readers see correlation ids. A token is valid until it is replaced and the node restarts. Until it expires, a copy of a signed-out cookie works on a node that has not joined, is cut off or runs an earlier release, and after a stop of all nodes.
+      residualRisk: A port without tokens shows its metrics, with node and application names, to whoever a local proxy lets in. Readers see correlation ids. A token is valid until it is replaced and the node restarts. Until it expires, a copy of a signed-out cookie works on a node that was cut off during the sign-out, until it reaches one that was not. A stop of all nodes revives it only if one restarts with an earlier release, or with a clock that shows a time before the sign-in.
       tests:
         - packages/admin/test/sign-out.test.ts
         - tests/jobs/jobs-scope.test.ts

@@ -158,7 +158,7 @@ function Report({ live, state, report, theme }: ReportProps) {
           hasKeys={hasKeys}
           onKeys={() => setKeys(hasKeys ? 'off' : 'on')}
           onSignIn={() => live.askForToken()}
-          onSignOut={() => void live.signOut()}
+          onSignOut={() => live.signOut()}
         />
       </main>
       {openNode !== null && (

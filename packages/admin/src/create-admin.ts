@@ -105,6 +105,7 @@ export function createAdmin(dependencies: {
       withoutToken: isGuarded ? [] : withoutToken,
       wallMs,
     })
+    if (access.hasTokens) service.signOuts.enable()
     if (access.offers('payloads') || login !== undefined) {
       service.calls.showsPayloads = true
       service.localDeadLetters.showsPayloads = true

@@ -112,3 +112,74 @@ it('a full table revives no session, and affects neither new sessions nor other 
   expect(table).toMatchObject({ operate: [], payloads: [] })
   expect(table).toHaveProperty('read.length', 256)
 })
+
+/** Adds a node whose dashboard takes tokens, a second later. */
+async function deploy(nodeId: string) {
+  cluster.scheduler.runFor(1_000)
+  cluster.add(nodeId).service.signOuts.enable()
+  await setImmediate()
+  return browserAt(nodeId)
+}
+
+it('sessions and sign-outs outlast a rolling deploy by kills, but no cookie outlasts all nodes', async () => {
+  const a = browserAt('a')
+  const [kept, ended] = [await a.signIn(), await a.signIn()]
+  await a.signOut(ended)
+  const c = await deploy('c')
+  for (const name of ['a', 'b']) cluster.kill(name)
+  expect([await c.status(kept), await c.status(ended)]).toEqual([200, 401])
+  cluster.kill('c')
+  const d = await deploy('d')
+  expect(await Promise.all([kept, ended, await d.signIn()].map(d.status))).toEqual([401, 401, 200])
+})
+
+it('a new node waits for the slow member that knows an older session', async () => {
+  const cookie = await browserAt('a').signIn()
+  cluster.scheduler.runFor(1_000)
+  cluster.add('c')
+  const d = cluster.add('d')
+  const slow = Promise.withResolvers<void>()
+  const ask = d.ask.bind(d)
+  d.ask = async (peer, request) => {
+    if (peer !== 'c') await slow.promise
+    return ask(peer, request)
+  }
+  const status = browserAt('d').status(cookie)
+  await cluster.pass(1)
+  slow.resolve()
+  expect(await status).toBe(200)
+})
+
+it('a sign-out holds although it reaches a node that does not know the session yet', async () => {
+  const a = browserAt('a')
+  const cookie = await a.signIn()
+  cluster.scheduler.runFor(1_000)
+  cluster.add('c')
+  await browserAt('c').signOut(cookie)
+  expect(await a.status(cookie)).toBe(401)
+})
+
+it('a node that has not joined asks for a retry of an older session', async () => {
+  const cookie = await browserAt('a').signIn()
+  cluster.scheduler.runFor(1_000)
+  const node = cluster.add('c')
+  node.node = null
+  const c = browserAt('c')
+  expect(await c.session(cookie)).toMatchObject({
+    status: 401,
+    detail: expect.stringContaining('Retry'),
+  })
+  node.join()
+  expect(await c.status(cookie)).toBe(200)
+})
+
+it.each([
+  ['the previous release', { read: [], operate: [], payloads: [] }, 200],
+  ['a malformed table', { read: [], completeFromMs: 'x' }, 401],
+  ['no table', null, 401],
+])('judges an older session if its only peer responds with %s', async (_, table, status) => {
+  const cookie = await browserAt('a').signIn()
+  cluster.kill('b')
+  cluster.node('a').answer(() => table)
+  expect(await (await deploy('c')).status(cookie)).toBe(status)
+})

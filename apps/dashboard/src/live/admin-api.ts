@@ -33,15 +33,19 @@ class LoginRequired extends Problem {
   }
 }
 
+/** The node has not joined yet, so it may still accept this browser's session. */
+class SessionUnchecked extends Problem {}
+
 /** URLs are relative, because the dashboard may be mounted under a path such as `/admin/`. */
 const base = 'api/v1'
 const timeoutMs = 10_000
 
 /** Resolves with null if the server requires a token. @throws `Problem` 403 if access is denied */
-export async function readSession(): Promise<Session | null> {
+export async function readSession(): Promise<Session | 'unchecked' | null> {
   try {
     return await call<Session>('GET', 'session')
   } catch (error) {
+    if (error instanceof SessionUnchecked) return 'unchecked'
     if (error instanceof Problem && error.status === 401) return null
     throw error
   }
@@ -114,6 +118,8 @@ export async function call<T>(
   const isJson = /json/.test(response.headers.get('content-type') ?? '')
   const answer = isJson && text !== '' ? (JSON.parse(text) as unknown) : undefined
   if (response.ok) return answer as T
+  if (response.status === 401 && response.headers.has('retry-after'))
+    throw new SessionUnchecked(401, problemText(401, answer))
   // A port without tokens has nothing to sign in with, so the page shows its advice instead of the form.
   const status = response.headers.has('nodosum-tokenless-node') ? 403 : response.status
   throw new Problem(status, problemText(response.status, answer))

@@ -110,8 +110,9 @@ export class LiveCluster {
   async #open(attempt: number): Promise<void> {
     const session = await api.readSession()
     if (attempt !== this.#attempt) return
-    if (session === null) {
+    if (session === null || session === 'unchecked') {
       this.#set({ connection: 'signed out', session: null, report: null, denial: null })
+      if (session === 'unchecked') this.#timer = setTimeout(() => this.#renew(), pollMs)
       return
     }
     this.#set({ session, denial: null })

@@ -1,3 +1,4 @@
+import { useState } from 'preact/hooks'
 import type { Session } from '../live/admin-api.ts'
 
 interface FooterProps {
@@ -7,12 +8,17 @@ interface FooterProps {
   readonly hasKeys: boolean
   readonly onKeys: () => void
   readonly onSignIn: () => void
-  readonly onSignOut: () => void
+  readonly onSignOut: () => Promise<void>
 }
 
 export function Footer({ session, sections, hasKeys, onKeys, onSignIn, onSignOut }: FooterProps) {
   const mayOperate = session?.scopes.includes('operate') === true
   const lacksScope = !mayOperate || !session.scopes.includes('payloads')
+  const [failure, setFailure] = useState<string | null>(null)
+  const signOut = (): void => {
+    setFailure(null)
+    onSignOut().catch((error: Error) => setFailure(error.message))
+  }
   return (
     <footer>
       {hasKeys && (
@@ -52,9 +58,14 @@ export function Footer({ session, sections, hasKeys, onKeys, onSignIn, onSignOut
         </button>
       )}
       {session?.isSignedIn === true && (
-        <button type="button" class="link" onClick={onSignOut}>
+        <button type="button" class="link" onClick={signOut}>
           Sign out
         </button>
+      )}
+      {failure !== null && session?.isSignedIn === true && (
+        <span class="failed" role="alert">
+          The sign-out failed, so your session may still be valid. Try again. {failure}
+        </span>
       )}
     </footer>
   )

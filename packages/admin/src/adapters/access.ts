@@ -1,9 +1,6 @@
-import { createHash, createHmac, randomInt, timingSafeEqual } from 'node:crypto'
-import type { DashboardSession, EndedSessions } from '../core/ended-sessions.ts'
+import { createHash, createHmac, timingSafeEqual } from 'node:crypto'
+import { type DashboardSession, type EndedSessions, signedInMs } from '../core/ended-sessions.ts'
 import type { AdminOptions, Scope } from '../options.ts'
-
-/** How long a browser stays signed in. */
-const signedInMs = 12 * 3_600_000
 
 /** The scopes that each scope implies. */
 const impliedScopes: Readonly<Record<Scope, readonly Scope[]>> = {
@@ -28,13 +25,12 @@ interface AccessSettings {
 /**
  * Resolves a caller's credentials to scopes. A browser exchanges tokens for a cookie with one signed session per
  * token, each written as `scope.expiry.signature` and joined by dots. Every node with the same tokens accepts the
- * cookie until it is signed out.
+ * cookie until it is signed out or all nodes stop.
  */
 export class Access {
   readonly #tokens: readonly (readonly [Scope, string])[]
   readonly #options: AccessSettings
-  /** The expiry identifies a session, so simultaneous sign-ins on two nodes should get different ones. */
-  readonly #offsetMs = randomInt(60_000)
+  /** The expiry identifies a session, so each sign-in gets another one. */
   #lastExpiryMs = 0
 
   constructor(options: AccessSettings) {
@@ -87,7 +83,7 @@ export class Access {
   ): { readonly cookie: string; readonly maxAgeS: number } | null {
     const [scope] = this.#scopesWith(token)
     if (scope === undefined) return null
-    const wantedMs = this.#options.wallMs() + signedInMs - this.#offsetMs
+    const wantedMs = this.#options.wallMs() + signedInMs
     // After the clock was set back, the last expiry must not prolong new sessions.
     const isTaken = wantedMs <= this.#lastExpiryMs && this.#lastExpiryMs - wantedMs < 1_000
     const untilMs = ended.freeExpiry({

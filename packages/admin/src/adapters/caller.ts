@@ -1,12 +1,12 @@
-import { parse as parseCookies } from 'hono/utils/cookie'
 import type { SignOuts } from '../driver/sign-outs.ts'
 import type { Scope } from '../options.ts'
+import type { AdminSource } from '../ports.ts'
 import { type Access, expandScopes, sufficientScopes } from './access.ts'
 import type { ApiCall } from './api-route.ts'
 import type { Login } from './application-login.ts'
 import type { ClientStatus } from './client-certificates.ts'
 import { Problem } from './problem.ts'
-import { cookieName } from './routes/session-routes.ts'
+import { sessionsShown } from './routes/session-routes.ts'
 
 const code = 'ERR_NODOSUM_ACCESS_DENIED'
 const challenge = { 'WWW-Authenticate': 'Bearer realm="nodosum"' }
@@ -23,7 +23,10 @@ interface Credentials {
 interface Authorities {
   readonly access: Access
   readonly login?: Login | undefined
-  readonly service: { readonly signOuts: SignOuts; readonly source: { readonly nodeId: string } }
+  readonly service: {
+    readonly signOuts: SignOuts
+    readonly source: Pick<AdminSource, 'nodeId' | 'node'>
+  }
 }
 
 /** @param isPublic set for routes such as the probes, which must wait for neither peers nor the application */
@@ -32,9 +35,8 @@ export async function identifyCaller(
   { access, login, service: { signOuts } }: Authorities,
   isPublic: boolean,
 ): Promise<Caller> {
-  const cookies = parseCookies(request.headers.get('cookie') ?? '', cookieName)
-  const shown = access.sessionsOf(cookies[cookieName] ?? '')
-  if (shown.length > 0 && !isPublic) await signOuts.refresh()
+  const shown = sessionsShown(request, access)
+  if (shown.length > 0 && !isPublic) await signOuts.refresh(shown)
   // A sign-out ends the whole cookie, even if it came from a copy that had only some of these sessions.
   const sessions = shown.some((one) => signOuts.isEnded(one)) ? [] : shown
   const token = bearerToken(request)
@@ -71,6 +73,12 @@ export function accessDenied(
       'This admin port has no token, so it serves only the probes and /metrics. Create one with "openssl rand -hex 32", set it as admin.tokens.read or NODOSUM_ADMIN__TOKENS__READ, and restart the node.'
     // The CLI repeats the request with the cluster's secret, and must reach the same node.
     const headers = { ...challenge, 'Nodosum-Tokenless-Node': service.source.nodeId }
+    return new Problem(401, 'Authentication required', { code, detail, headers })
+  }
+  if (service.source.node === null && sessionsShown(request, access).length > 0) {
+    const detail =
+      'This node cannot check your session until it has joined. Retry shortly, or sign in again.'
+    const headers = { ...challenge, 'Retry-After': '1' }
     return new Problem(401, 'Authentication required', { code, detail, headers })
   }
   const aboutToken =

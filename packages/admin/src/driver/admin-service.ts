@@ -92,6 +92,7 @@ export class AdminService {
       const record = forwardedRecord(request, peer.from)
       return record && this.#audit ? this.#audit.written(record).then(answer) : answer()
     })
+    this.signOuts.inherit()
   }
 
   /** @throws `PEER_UNKNOWN`, `NOT_CONNECTED` before the node has joined, or any request error */

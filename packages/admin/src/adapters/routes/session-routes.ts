@@ -1,13 +1,21 @@
+import { parse as parseCookies } from 'hono/utils/cookie'
 import { z } from 'zod'
+import type { DashboardSession } from '../../core/ended-sessions.ts'
 import type { SignOuts } from '../../driver/sign-outs.ts'
 import type { Access } from '../access.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { Problem } from '../problem.ts'
 
 /** Cookies are not scoped by port, so all nodes on a machine receive and verify the same cookie. */
-export const cookieName = 'nodosum_admin'
+const cookieName = 'nodosum_admin'
 
 const path = '/api/v1/session'
+
+/** Returns the genuine sessions of a request's cookie, even if they have ended. */
+export function sessionsShown(request: Request, access: Access): readonly DashboardSession[] {
+  const cookies = parseCookies(request.headers.get('cookie') ?? '', cookieName)
+  return access.sessionsOf(cookies[cookieName] ?? '')
+}
 
 /** Dashboard sign-in routes, which exchange a token for an HttpOnly cookie. */
 export function sessionRoutes(access: Access, signOuts: SignOuts): readonly ApiRoute[] {
@@ -68,7 +76,9 @@ export function sessionRoutes(access: Access, signOuts: SignOuts): readonly ApiR
       scope: null,
       summary: 'Sign out of the dashboard.',
       answer: { status: 204, description: 'The session has ended, and the cookie is cleared.' },
-      run: async ({ request, sessions }) => {
+      run: async ({ request }) => {
+        // A session that this node is too new to accept may be valid on the others.
+        const sessions = sessionsShown(request, access)
         if (sessions.length > 0) await signOuts.end(sessions)
         return new Response(null, {
           status: 204,
