@@ -265,6 +265,7 @@ requirements:
       - tests/jobs/events.test.ts
       - tests/jobs/across-runs.test.ts
       - tests/jobs/schedule-runs.test.ts
+      - chaos/test/stored/schedule-pause-upgrade.test.ts
       - tests/jobs/own-ids-and-steps.test.ts
       - tests/jobs/step-outcomes.test.ts
       - tests/jobs/queue-control.test.ts

@@ -197,6 +197,8 @@ it('a node without the right to send a job can neither read nor change it', asyn
     () => jobs.getSchedule(reports.mail, 'a'),
     () => jobs.removeSchedule(reports.mail, 'a'),
     () => jobs.runSchedule(reports.mail, 'a'),
+    () => jobs.pauseSchedule(reports.mail, 'a'),
+    () => jobs.resumeSchedule(reports.mail, 'a'),
   ]
   for (const call of calls) await expect(run(call())).rejects.toMatchObject(coded('ACL_DENIED'))
   expect((await run(jobs.listSchedules())).schedules).toEqual([])

@@ -60,6 +60,37 @@ describe.each([
     expect(await last()).toBeUndefined()
   })
 
+  it('a pause outlasts setting the schedule again, and keeps its last run', async () => {
+    const { cluster, jobs, run, get, last, becomes, runNow } = await start({ store })
+    expect(await run(jobs.pauseSchedule(reports.mail, id))).toBe(false)
+    expect(await run(jobs.resumeSchedule(reports.mail, id))).toBe(false)
+    await run(jobs.setSchedule(reports.mail, 'a', rarely))
+    const active = await get()
+    expect(await run(jobs.pauseSchedule(reports.mail, id))).toBe(true)
+    await run(jobs.setSchedule(reports.mail, 'a', rarely))
+    expect(await get()).toEqual({ ...active, isPaused: true })
+
+    await run(jobs.setSchedule(reports.mail, 'a', { id, everyMs: 1_000 }))
+    await run(jobs.setSchedule(reports.mail, 'b', { id: 'other', everyMs: 1_000 }))
+    const otherRun = async () => {
+      await cluster.advance(store === 'shared' ? 500 : 0)
+      return (await run(jobs.getSchedule(reports.mail, 'other')))?.lastRun
+    }
+    await expect.poll(otherRun).toBeDefined()
+    expect(await last()).toBeUndefined()
+
+    const messageId = await runNow()
+    await becomes('completed')
+    await run(jobs.setSchedule(reports.mail, 'a', rarely))
+    expect(await run(jobs.resumeSchedule(reports.mail, id))).toBe(true)
+    expect(await run(jobs.resumeSchedule(reports.mail, id))).toBe(true)
+    expect(await get()).toEqual({ ...active, lastRun: expect.objectContaining({ messageId }) })
+    await runNow()
+    await run(jobs.pauseSchedule(reports.mail, id))
+    await run(jobs.resumeSchedule(reports.mail, id))
+    expect(await last()).toBeDefined()
+  })
+
   it('a dead run can be retried, and outlasts its dead letter', async () => {
     let fails = true
     const handle = () => (fails ? Promise.reject(new Error('no')) : undefined)

@@ -58,6 +58,20 @@ test('runs a stored schedule and lists its outcome, but tells a reader only that
     schedules: [],
     stored: { schedules: [{ lastRun: { messageId } }] },
   })
+
+  const target = command.slice(1, -1)
+  expect((await run(tokens.read, 'pause-stored', ...target, 'acme')).code).toBe(77)
+  expect((await run(tokens.jobs, 'pause-stored', ...target, 'other')).code).toBe(1)
+  expect((await run(tokens.jobs, 'pause-stored', ...target, 'acme')).stdout).toContain('is paused')
+  expect((await run(tokens.payloads)).stdout).toMatch(/\nacme .* paused .* completed/)
+  await run(tokens.jobs, 'resume-stored', ...target, 'acme')
+  expect((await run(tokens.payloads)).stdout).toMatch(/\nacme .*-02-29T09:00:00Z .* completed/)
+
+  cluster.nodes[0]?.schedule('report', { cron: '0 9 29 2 *' }, () => undefined)
+  await cluster.nodes[0]?.jobs.pause({ application: 'schedule.report' })
+  await expect
+    .poll(async () => (await run(tokens.read)).stderr)
+    .toContain('report cannot run, because its queue schedule.report is paused')
 })
 
 test('shows a read-only token that a tick is retrying, but not its error, and denies it a trigger', async () => {

@@ -63,14 +63,20 @@ export function schedules(program: Command): void {
     .option('--search <text>', 'only schedules whose id or method contains this text')
     .option('-n, --limit <count>', 'maximum number to list', integerIn(1), storedLimit)
     .action(listStored)
-  adminCommand(group, {
-    usage: 'run <id>',
-    description: "Enqueue a stored schedule's job now. Its next tick stays.",
-    example: 'schedules run acme',
-  })
-    .option('--application <name>', "the schedule's application, if several have this id")
-    .option('--method <name>', 'its contract method')
-    .action(runStored)
+  const storedCommand = (verb: string, description: string): Command =>
+    adminCommand(group, { usage: `${verb} <id>`, description, example: `schedules ${verb} acme` })
+      .option('--application <name>', "the schedule's application, if several have this id")
+      .option('--method <name>', 'its contract method')
+  storedCommand('run', "Enqueue a stored schedule's job now. Its next tick stays.").action(
+    runStored,
+  )
+  storedCommand(
+    'pause-stored',
+    'Stop the ticks of a stored schedule, even if it is set again.',
+  ).action(changeStored('pause', 'is paused'))
+  storedCommand('resume-stored', 'Continue a stored schedule from now.').action(
+    changeStored('resume', 'is active'),
+  )
   for (const { verb, done, description } of changes) {
     adminCommand(group, {
       usage: `${verb} <name>`,
@@ -108,6 +114,11 @@ async function list(flags: AdminFlags): Promise<void> {
   reportRestricted(stored?.isRestricted, 'schedules')
   if (stored?.next)
     printNotice('There may be more; use "nodosum schedules stored" with --search or --limit')
+  for (const { name } of response.schedules) {
+    const queue = `schedule.${name}`
+    if (response.paused?.some(({ application }) => application === queue))
+      printNotice(`${name} cannot run, because its queue ${queue} is paused`)
+  }
   if (response.unchecked?.length)
     printNotice(`The state of the current run is unknown for ${response.unchecked.join(', ')}`)
 }
@@ -141,6 +152,14 @@ async function runStored(id: string, flags: Omit<StoredFlags, 'limit'>): Promise
     { body },
   )
   show(flags, response, () => `Enqueued job ${response.messageId}`)
+}
+
+function changeStored(verb: 'pause' | 'resume', done: string) {
+  return async (id: string, flags: Omit<StoredFlags, 'limit'>): Promise<void> => {
+    const body = { ...(await targetOf(id, flags)), id }
+    const response = await request(flags, 'post', `${storedPath}/${verb}`, { body })
+    show(flags, response, () => `The schedule of ${methodName(body)} ${done}`)
+  }
 }
 
 async function targetOf(
@@ -215,7 +234,7 @@ function storedTable({ schedules }: StoredSchedulePage): string {
       one.id,
       methodName(one),
       timingOf(one),
-      timeOf(one.nextMs),
+      one.isPaused ? 'paused' : timeOf(one.nextMs),
       lastRun ? `${timeOf(lastRun.plannedMs)} ${lastRun.state}` : '',
       tookMs === null || tookMs < 10_000 ? milliseconds(tookMs) : duration(tookMs),
       lastRun?.messageId ?? '',

@@ -1,4 +1,4 @@
-import type { Job } from './job.ts'
+import type { Job, Queue } from './job.ts'
 
 /** A schedule as the cluster runs it; see `node.schedules`. Times are Unix milliseconds. */
 export interface Schedule {
@@ -31,6 +31,8 @@ export interface ScheduleReport {
   readonly unchecked?: readonly string[] | undefined
   /** Whether `jobs.setSchedule` has stored any. Absent if that is unknown. */
   readonly hasStoredSchedules?: boolean | undefined
+  /** The paused queues of this node's store. Absent if there are none; null if they could not be read. */
+  readonly paused?: readonly Queue[] | null | undefined
   /** The processes outside the cluster, whose schedules may be missing. Absent if there are none. */
   readonly outsiders?: readonly string[] | undefined
 }
@@ -41,7 +43,9 @@ export interface StoredSchedulePage {
     readonly id: string
     readonly application: string
     readonly method: string
+    /** While paused, the tick that would follow a resume. */
     readonly nextMs: number
+    readonly isPaused?: true | undefined
     readonly payload: unknown
     readonly group?: string | undefined
     /** Its newest job, if that was recorded. */
@@ -87,5 +91,8 @@ export interface StoredScheduleEditor {
   ): Promise<{ readonly ticks: readonly number[] } | null>
   /** Resolves with the message id of the new job, or with null if the schedule is unknown. */
   runByName(schedule: ScheduleNames): Promise<string | null>
+  /** Like the next two, it resolves with false if the schedule is unknown. */
+  pauseByName(schedule: ScheduleNames): Promise<boolean>
+  resumeByName(schedule: ScheduleNames): Promise<boolean>
   removeByName(schedule: ScheduleNames): Promise<boolean>
 }

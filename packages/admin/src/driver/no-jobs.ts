@@ -23,6 +23,13 @@ export const noJobs: NodeJobs = {
     ...{ steps: fail, methods: fail, limitsOf: fail },
     unreachable: () => [],
     isRestricted: () => false,
-    schedules: { list: fail, retime: fail, runByName: fail, removeByName: fail },
+    schedules: {
+      list: fail,
+      retime: fail,
+      runByName: fail,
+      pauseByName: fail,
+      resumeByName: fail,
+      removeByName: fail,
+    },
   },
 }

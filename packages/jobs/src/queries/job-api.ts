@@ -116,8 +116,9 @@ export interface StoredSchedule<Payload = unknown> {
   readonly cron: string | null
   readonly timeZone: string | null
   readonly everyMs: number | null
-  /** The next tick, in milliseconds since the Unix epoch. */
+  /** The next tick, in milliseconds since the Unix epoch. While paused, the tick that would follow a resume. */
   readonly nextMs: number
+  readonly isPaused?: true | undefined
   readonly payload: Payload
   readonly group?: string | undefined
   /** Its newest job. Absent before the first one, and if it was stored by a release that recorded no runs. */
@@ -191,6 +192,10 @@ export interface JobLookups {
   removeSchedule(method: QueuedMethod, id: string, options?: InTransaction): Promise<boolean>
   /** Enqueues a schedule's job now, and leaves its next tick. Resolves with the message id, or null if the schedule is unknown. */
   runSchedule(method: QueuedMethod, id: string): Promise<string | null>
+  /** Stops a schedule's ticks, even if it is set again. Resolves with false if the schedule is unknown. */
+  pauseSchedule(method: QueuedMethod, id: string): Promise<boolean>
+  /** Continues from now, without the ticks of the pause. Resolves with false if the schedule is unknown. */
+  resumeSchedule(method: QueuedMethod, id: string): Promise<boolean>
   getSchedule<Payload>(
     method: QueuedMethod<Payload>,
     id: string,

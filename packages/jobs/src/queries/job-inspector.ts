@@ -72,7 +72,10 @@ interface JobInspectorDependencies
 
 /** Reads jobs for the admin API. Unlike `node.jobs`, it returns partial results when nodes do not respond. */
 export class JobInspector {
-  readonly schedules: Pick<StoredSchedules, 'list' | 'retime' | 'removeByName' | 'runByName'>
+  readonly schedules: Pick<
+    StoredSchedules,
+    'list' | 'retime' | 'removeByName' | 'runByName' | 'pauseByName' | 'resumeByName'
+  >
   readonly #dependencies: JobInspectorDependencies
   readonly #stores: StoreFinder
 

@@ -186,6 +186,8 @@ export function jobLookups(dependencies: JobLookupsDependencies): JobLookups {
     removeSchedule: (method, id, options) =>
       withBoundTransaction(binder(), options, (bound) => schedules.remove(method, id, bound)),
     runSchedule: (method, id) => schedules.run(method, id),
+    pauseSchedule: (method, id) => schedules.pause(method, id),
+    resumeSchedule: (method, id) => schedules.resume(method, id),
     getSchedule: (...given) => schedules.get(...given),
     listSchedules: (page) => schedules.list(page),
   } as JobLookups

@@ -66,6 +66,8 @@ const pageOptions: CallOptions = new Map([
 ])
 
 const runCall = 'jobs.runSchedule(method, id)'
+const pauseCall = 'jobs.pauseSchedule(method, id)'
+const resumeCall = 'jobs.resumeSchedule(method, id)'
 const removeCall = 'jobs.removeSchedule(method, id, options)'
 
 type ScheduleNames = Pick<StoredSchedule, 'application' | 'method' | 'id'>
@@ -152,7 +154,7 @@ export class StoredSchedules {
       tickMs = await shared.retimeSchedule(row, context.nowMs)
     }
     if (tickMs === null) return null
-    return { ticks: ticksFrom(next, tickMs) }
+    return { ticks: ticksFrom(next, tickMs === 0 ? next(context.nowMs) : tickMs) }
   }
 
   async remove(method: QueuedMethod, id: string, options?: InTransaction): Promise<boolean> {
@@ -164,6 +166,35 @@ export class StoredSchedules {
     this.#dependencies.authorize(`remove a schedule of ${of.application}.${of.method}`)
     await writeAudit('schedule.remove', key, context)
     return await shared.removeSchedule(key, options?.transaction)
+  }
+
+  async pause(method: QueuedMethod, id: string): Promise<boolean> {
+    return await this.pauseByName({ ...addressOf(pauseCall, method, id).of, id })
+  }
+
+  async pauseByName({ id, ...of }: ScheduleNames): Promise<boolean> {
+    const { key, shared, context } = await this.#open(pauseCall, { id, of })
+    this.#dependencies.authorize(`pause a schedule of ${of.application}.${of.method}`)
+    await writeAudit('schedule.pause', key, context)
+    return await shared.pauseSchedule(key)
+  }
+
+  async resume(method: QueuedMethod, id: string): Promise<boolean> {
+    return await this.resumeByName({ ...addressOf(resumeCall, method, id).of, id })
+  }
+
+  async resumeByName({ id, ...of }: ScheduleNames): Promise<boolean> {
+    const { key, shared, context } = await this.#open(resumeCall, { id, of })
+    this.#dependencies.authorize(`resume a schedule of ${of.application}.${of.method}`)
+    await writeAudit('schedule.resume', key, context)
+    // The write fails only if another call has changed the row since the read.
+    for (;;) {
+      const [row] = await shared.schedules(key, key, 1)
+      if (row === undefined) return false
+      if (row.tickMs !== 0) return true
+      const tickMs = nextTickOf(row, context.nowMs)
+      if (await shared.resumeSchedule({ key, timing: row.timing, tickMs })) return true
+    }
   }
 
   async run(method: QueuedMethod, id: string): Promise<string | null> {
@@ -258,11 +289,18 @@ export class StoredSchedules {
       return {
         ...namesOf(row),
         ...{ cron: null, timeZone: null, everyMs: null, ...JSON.parse(row.timing) },
-        nextMs: row.tickMs,
+        nextMs: nextTickOf(row, context.nowMs),
+        ...(row.tickMs === 0 && { isPaused: true }),
         payload: decodeValue(this.#dependencies.codec, template.payload),
         ...(group !== undefined && { group }),
         ...(lastRun && { lastRun }),
       }
     })
   }
+}
+
+/** A paused schedule would continue from now. */
+function nextTickOf({ tickMs, timing }: ScheduleRow, nowMs: number): number {
+  if (tickMs !== 0) return tickMs
+  return Math.min(Number.MAX_SAFE_INTEGER, ticksOf(JSON.parse(timing))(nowMs))
 }

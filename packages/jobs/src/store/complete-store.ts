@@ -169,6 +169,8 @@ function completeSharedJobs(
       setSchedule: unavailable,
       removeSchedule: unavailable,
       retimeSchedule: unavailable,
+      pauseSchedule: unavailable,
+      resumeSchedule: unavailable,
       rewriteSchedule: unavailable,
       schedules: none,
       claimSchedules: none,

@@ -76,7 +76,7 @@ export interface ScheduleRow {
   /** Equal texts mean equal ticks. */
   readonly timing: string
   readonly value: string
-  /** The next tick. */
+  /** The next tick, or 0 while paused. That counts as due, so setting the schedule again keeps it. */
   readonly tickMs: number
   /** Changes whenever the schedule is set. */
   readonly revision: string
@@ -177,6 +177,10 @@ export interface SharedJobs {
   removeSchedule(key: string, transaction?: DatabaseClient): Promise<boolean>
   /** Like `setSchedule`, but keeps the value. Resolves with the next tick, or null if there is no such row. */
   retimeSchedule(schedule: Omit<ScheduleRow, 'value'>, nowMs: number): Promise<number | null>
+  /** Also voids a claimed tick. Resolves with false if there is no such row. */
+  pauseSchedule(key: string): Promise<boolean>
+  /** Gives a paused schedule its next tick. Resolves with false unless it is paused and still has this timing. */
+  resumeSchedule(schedule: Pick<ScheduleRow, 'key' | 'timing' | 'tickMs'>): Promise<boolean>
   /** Writes the value and ends any claim, unless the stored row no longer has `schedule.revision`. */
   rewriteSchedule(schedule: ScheduleRow, newRevision: string): Promise<boolean>
   /**

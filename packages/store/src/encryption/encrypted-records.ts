@@ -115,6 +115,8 @@ export function encryptedSharedJobs(shared: SharedJobs, cipher: Cipher): SharedJ
     setPaused: (...change) => shared.setPaused(...change),
     setSchedule: async (row, ...terms) => await shared.setSchedule(await sealed(row), ...terms),
     retimeSchedule: (...change) => shared.retimeSchedule(...change),
+    pauseSchedule: (key) => shared.pauseSchedule(key),
+    resumeSchedule: (row) => shared.resumeSchedule(row),
     rewriteSchedule: async (row, revision) =>
       await shared.rewriteSchedule(await sealed(row), revision),
     removeSchedule: (...change) => shared.removeSchedule(...change),

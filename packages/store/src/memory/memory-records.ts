@@ -174,6 +174,19 @@ export function memorySharedJobs(
       const old = tables().schedules.get(row.key)
       return old === undefined ? null : setSchedule({ ...old, ...row }, nowMs)
     },
+    pauseSchedule: async (key) => {
+      const old = tables().schedules.get(key)
+      if (old !== undefined) tables().schedules.set(key, { ...old, tickMs: 0, dueMs: 0 })
+      return old !== undefined
+    },
+    resumeSchedule: async ({ key, timing, tickMs }) => {
+      const { schedules, runs } = tables()
+      const [old, run] = [schedules.get(key), runs.get(key)]
+      if (old?.tickMs !== 0 || old.timing !== timing) return false
+      schedules.set(key, { ...old, tickMs, dueMs: tickMs })
+      if (run !== undefined) runs.set(key, { ...run, start: { ...run.start, nextMs: tickMs } })
+      return true
+    },
     rewriteSchedule: async ({ key, value, revision }, newRevision) => {
       const old = tables().schedules.get(key)
       if (old?.revision !== revision) return false
@@ -192,7 +205,9 @@ export function memorySharedJobs(
         .slice(0, limit),
     claimSchedules: async (nowMs, untilMs, limit) => {
       const { schedules } = tables()
-      const due = [...schedules.values()].filter(({ dueMs }) => dueMs <= nowMs).slice(0, limit)
+      const due = [...schedules.values()]
+        .filter(({ dueMs }) => dueMs > 0 && dueMs <= nowMs)
+        .slice(0, limit)
       for (const row of due) schedules.set(row.key, { ...row, dueMs: untilMs })
       return due
     },
@@ -235,7 +250,9 @@ export function sharedQueues(
         if (givesWay && death === null && !queue.isRunning)
           await shared.giveWay(id, attempts, nowMs)
       const { pauses, schedules } = tables()
-      const [next] = [...schedules.values()].sort((one, other) => one.dueMs - other.dueMs)
+      const [next] = [...schedules.values()]
+        .filter(({ dueMs }) => dueMs > 0)
+        .sort((one, other) => one.dueMs - other.dueMs)
       return { pauses: [...pauses], nextTickMs: next?.dueMs, ...(await queues.poll(nowMs)) }
     },
     renew: async (claims, dueMs, contested) =>

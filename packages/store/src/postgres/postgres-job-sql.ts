@@ -38,6 +38,8 @@ export type JobSql = Readonly<
     | 'resume'
     | 'setSchedule'
     | 'retimeSchedule'
+    | 'pauseSchedule'
+    | 'resumeSchedule'
     | 'rewriteSchedule'
     | 'removeSchedule'
     | 'schedules'
@@ -186,6 +188,14 @@ export function jobSql(schema: string, features: SchemaFeatures): JobSql {
         tick_ms = ${nextTick}, due_ms = ${nextTick} RETURNING key`,
     retimeSchedule: `UPDATE ${schedules} SET timing = $3, revision = $5,
       tick_ms = ${retimedTick}, due_ms = ${retimedTick} WHERE cluster = $1 AND key = $2 RETURNING tick_ms`,
+    // No claim takes a row with 0, and the statements above keep it, also those of c972ca16.
+    pauseSchedule: `UPDATE ${schedules} SET tick_ms = 0, due_ms = 0 WHERE cluster = $1 AND key = $2 RETURNING key`,
+    // Without its new `nextMs`, the last run would look as if an unrecorded one had followed it.
+    resumeSchedule: `WITH resumed AS (UPDATE ${schedules} SET tick_ms = $4::bigint, due_ms = $4::bigint
+        WHERE cluster = $1 AND key = $2 AND timing = $3 AND tick_ms = 0 RETURNING key),
+      run AS (UPDATE ${records} SET value = (value::jsonb || jsonb_build_object('nextMs', $4::bigint))::text
+        WHERE id = (SELECT ${runRecordId('key')} FROM resumed) AND name = 'latest-run')
+      SELECT key FROM resumed`,
     rewriteSchedule: `UPDATE ${schedules} SET value = $4, revision = $5, due_ms = tick_ms
       WHERE cluster = $1 AND key = $2 AND revision = $3 RETURNING key`,
     removeSchedule: `WITH gone AS (DELETE FROM ${schedules} WHERE cluster = $1 AND key = $2 AND ${whileOpen} RETURNING key),

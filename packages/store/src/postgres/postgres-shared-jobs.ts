@@ -205,6 +205,15 @@ export class PostgresSharedJobs implements SharedJobs {
     return changed === undefined ? null : Number(changed.tick_ms)
   }
 
+  async pauseSchedule(key: string): Promise<boolean> {
+    return (await this.#run('pauseSchedule', [this.#store.cluster, key])).length > 0
+  }
+
+  async resumeSchedule(row: Parameters<SharedJobs['resumeSchedule']>[0]): Promise<boolean> {
+    const values = [this.#store.cluster, row.key, row.timing, row.tickMs]
+    return (await this.#run('resumeSchedule', values)).length > 0
+  }
+
   async rewriteSchedule(row: ScheduleRow, newRevision: string): Promise<boolean> {
     const values = [this.#store.cluster, row.key, row.revision, row.value, newRevision]
     return (await this.#run('rewriteSchedule', values)).length > 0

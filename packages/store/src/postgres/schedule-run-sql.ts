@@ -37,10 +37,11 @@ export function scheduleRunSql(
       WHERE id = ${runRecordId('key')} AND name = '${name}' LIMIT 1)`
   const isTheJob = `cluster IN ($1, '') AND id = run.value->>'messageId'`
   return {
+    // A paused schedule has no next tick, from which the record's expiry could count.
     startRun: `WITH due AS MATERIALIZED (SELECT $3::text::jsonb->0 AS r, key, timing, tick_ms FROM ${schema}.schedules
         WHERE cluster = $1 AND key = $4 FOR KEY SHARE),
       added AS (${insertRows(schema, features)} FROM due)
-      ${recordRuns(schema, 'r->5', 'tick_ms')} RETURNING id`,
+      ${recordRuns(schema, 'r->5', 'greatest(tick_ms, (r->5)::bigint)')} RETURNING id`,
     // A locked record is being replaced by a later run, or deleted.
     endRuns: `${insertInto(schema)} SELECT id, name,
         (value::jsonb - 'errorCode' - 'finishedMs' || e - 'key')::text, expires_ms

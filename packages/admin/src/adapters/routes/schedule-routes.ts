@@ -1,11 +1,12 @@
 import { z } from 'zod'
 import type { ScheduleReport } from '../../core/schedule.ts'
 import type { AdminService } from '../../driver/admin-service.ts'
+import { pausedQueues } from '../../driver/paused-queues.ts'
 import { declaredNames, hasStoredSchedules, readSchedules } from '../../driver/schedule-report.ts'
 import type { ClusterSchedules } from '../../ports.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { notFound, unavailable } from '../problem.ts'
-import { failure } from './job-schemas.ts'
+import { failure, paused } from './job-schemas.ts'
 import { outsiders, outsidersOf } from './outsiders.ts'
 import { storedScheduleRoutes } from './stored-schedule-routes.ts'
 
@@ -75,16 +76,23 @@ export function scheduleRoutes(service: AdminService): readonly ApiRoute[] {
             .optional()
             .describe('The schedules whose current job could not be looked up'),
           hasStoredSchedules: z.boolean().optional().describe('Absent if that is unknown'),
+          paused,
           outsiders,
         }),
       },
       timeoutMs: 2_000,
       run: async ({ deadline, scopes }) => {
-        const [report, hasStored] = await Promise.all([
+        const [report, hasStored, pauses] = await Promise.all([
           readSchedules(service, scopes, deadline),
           hasStoredSchedules(service, deadline),
+          pausedQueues(service, deadline),
         ])
-        return Response.json({ ...report, hasStoredSchedules: hasStored, ...outsidersOf(service) })
+        return Response.json({
+          ...report,
+          hasStoredSchedules: hasStored,
+          ...pauses,
+          ...outsidersOf(service),
+        })
       },
     }),
     ...storedScheduleRoutes(service),

@@ -22,7 +22,8 @@ const storedPage: z.ZodType<StoredSchedulePage> = z.object({
       cron: z.string().nullable(),
       timeZone: z.string().nullable(),
       everyMs: z.int().nullable(),
-      nextMs: at,
+      nextMs: at.describe('The next tick; while paused, the one that would follow a resume'),
+      isPaused: z.literal(true).optional(),
       payload: z.unknown().describe(jsonDescription),
       group: z.string().optional(),
       lastRun: z
@@ -64,6 +65,23 @@ const names = z.strictObject({
 /** Routes for the schedules that `jobs.setSchedule` has stored in this node's database. */
 export function storedScheduleRoutes(service: AdminService): readonly ApiRoute[] {
   const editor = () => service.node.jobInspector.schedules
+  const change = (verb: 'pause' | 'resume' | 'remove', summary: string): ApiRoute =>
+    apiRoute({
+      method: 'post',
+      path: `${path}/${verb}`,
+      scope: 'jobs',
+      summary,
+      body: names,
+      audited: ['application', 'method', 'id'],
+      answer: {
+        description: 'Done. The status is 404 for an unknown schedule.',
+        schema: z.object({}),
+      },
+      run: async ({ body }) =>
+        (await editor()[`${verb}ByName`](body))
+          ? Response.json({})
+          : unknownSchedule(body.application, body.method),
+    })
   return [
     apiRoute({
       method: 'get',
@@ -134,22 +152,9 @@ export function storedScheduleRoutes(service: AdminService): readonly ApiRoute[]
           : Response.json({ messageId })
       },
     }),
-    apiRoute({
-      method: 'post',
-      path: `${path}/remove`,
-      scope: 'jobs',
-      summary: 'Permanently delete a stored schedule. The jobs of its past ticks stay.',
-      body: names,
-      audited: ['application', 'method', 'id'],
-      answer: {
-        description: 'Done. The status is 404 for an unknown schedule.',
-        schema: z.object({}),
-      },
-      run: async ({ body }) =>
-        (await editor().removeByName(body))
-          ? Response.json({})
-          : unknownSchedule(body.application, body.method),
-    }),
+    change('pause', 'Stop the ticks of a stored schedule, even if it is set again.'),
+    change('resume', 'Continue a stored schedule from now, without the ticks of the pause.'),
+    change('remove', 'Permanently delete a stored schedule. The jobs of its past ticks stay.'),
   ]
 }
 
