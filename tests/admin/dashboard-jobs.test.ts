@@ -306,6 +306,8 @@ it('finds, edits and removes a stored schedule, which keeps its payload and head
   await press('Remove permanently')
   await see('Removed 20.')
 
+  // The next read would take the row away, together with its form.
+  await page.route(/stored-schedules\?/, (route) => route.abort())
   await page.getByRole('button', { name: 'Edit…' }).last().click()
   await web.jobs.removeSchedule(mail.digest, '120')
   await press('Save')

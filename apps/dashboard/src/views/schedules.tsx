@@ -1,10 +1,15 @@
-import type { StoredSchedulePage } from '@nodosum/admin'
 import type { ScheduleReport } from '@nodosum/admin/internal'
 import { useState } from 'preact/hooks'
 import { usePolled } from '../live/polled.ts'
 import { useRowLimit } from '../parts/row-limit.tsx'
 import { Section } from '../parts/section.tsx'
-import { problemOf, type Schedule, schedulesLead, withStuckRuns } from '../summaries/schedules.ts'
+import {
+  problemOf,
+  type Schedule,
+  type ShownSchedules,
+  schedulesLead,
+  withStuckRuns,
+} from '../summaries/schedules.ts'
 import { ScheduleRow } from './schedules/schedule-row.tsx'
 import { StoredSchedules } from './schedules/stored-schedules.tsx'
 import { PollProblem, ViewLead, type ViewProps } from './view.tsx'
@@ -14,12 +19,13 @@ export function SchedulesView(view: ViewProps) {
   const polled = usePolled<ScheduleReport>('schedules')
   const { error, reload } = polled
   const data = polled.data && withStuckRuns(polled.data, view.report.verdict.problems)
-  const [stored, setStored] = useState<StoredSchedulePage | null>(null)
+  const [stored, setStored] = useState<ShownSchedules | null>(null)
   const lead = data === null || error !== null ? null : schedulesLead(data, stored)
   const fallback = error === null ? 'Loading schedules…' : 'The state of the schedules is unknown'
   const mayOperate = view.mayOperate && error === null
-  const { schedules = [], atMs = 0 } = data ?? {}
-  const rank = (schedule: Schedule): number => Number(problemOf(schedule, atMs) === null)
+  const { schedules = [], atMs = 0, paused } = data ?? {}
+  const rank = (schedule: Schedule): number =>
+    Number(data !== null && problemOf(schedule, data) === null)
   const { shown, more } = useRowLimit(schedules.toSorted((one, other) => rank(one) - rank(other)))
   return (
     <>
@@ -56,13 +62,16 @@ export function SchedulesView(view: ViewProps) {
               </tr>
             </thead>
             {shown.map((schedule) => (
-              <ScheduleRow key={schedule.name} {...{ schedule, atMs, mayOperate, reload }} />
+              <ScheduleRow
+                key={schedule.name}
+                {...{ schedule, atMs, paused, mayOperate, reload }}
+              />
             ))}
           </table>
           {more}
         </Section>
       )}
-      <StoredSchedules view={view} onPage={setStored} />
+      <StoredSchedules view={view} paused={paused} onPage={setStored} />
     </>
   )
 }

@@ -1,5 +1,10 @@
 import { expect, it } from 'vitest'
-import { type Schedule, schedulesLead, withStuckRuns } from '../../src/summaries/schedules.ts'
+import {
+  type Schedule,
+  type StoredSchedule,
+  schedulesLead,
+  withStuckRuns,
+} from '../../src/summaries/schedules.ts'
 import { atMs } from '../recorded-cluster.ts'
 import { recordSchedules } from '../recorded-locks.ts'
 
@@ -26,7 +31,9 @@ it.each<[string, Partial<Schedule>]>([
 
 it('names a schedule that the health checks call stuck', () => {
   const report = withStuckRuns(recordSchedules({}), [{ title: 'Schedule report is stuck' }])
-  expect(schedulesLead(report).text).toBe('report has a run that is stuck.')
+  expect(schedulesLead(report).text).toBe(
+    'report has a run that is stuck. This covers no stored schedules.',
+  )
 })
 
 it('does not call a schedule healthy if its current run could not be looked up', () => {
@@ -37,4 +44,38 @@ it('does not call a schedule healthy if its current run could not be looked up',
 it('does not claim a complete list beside processes outside the cluster', () => {
   const report = { atMs, schedules: [], unknown: [], outsiders: ['worker'] }
   expect(schedulesLead(report).title).toBe('Schedules may be missing')
+})
+
+const acme: StoredSchedule = {
+  ...{ id: 'acme', application: 'mail', method: 'digest', payload: null },
+  ...{ cron: null, timeZone: null, everyMs: 1_000, nextMs: atMs },
+}
+const run = { messageId: 'a', plannedMs: atMs }
+
+it.each<[string, Partial<StoredSchedule>]>([
+  ['acme failed its last run', { lastRun: { ...run, state: 'dead' } }],
+  ['acme has a run that is failing', { lastRun: { ...run, state: 'retrying' } }],
+  ['acme is 5\u00a0min overdue', { nextMs: atMs - 300_000 }],
+  ['acme cannot run, because its queue is paused', { method: 'welcome' }],
+  ['Paused: acme', { method: 'welcome', isPaused: true }],
+  ['no last run has failed. This covers the only stored schedule.', {}],
+])('says "%s" of a stored schedule', (text, changes) => {
+  const report = { ...recordSchedules({}), paused: [{ application: 'mail', method: 'welcome' }] }
+  const stored = { schedules: [{ ...acme, ...changes }], isAll: true, atMs }
+  expect(schedulesLead(report, stored).text).toContain(text)
+})
+
+it('says which stored schedules it covers', () => {
+  const report = { ...recordSchedules({}), hasStoredSchedules: true }
+  const page = { schedules: [acme, acme], isAll: false, atMs }
+  expect(schedulesLead(report, page).text).toMatch(/only the 2.stored schedules listed below.$/)
+  expect(schedulesLead(report, { ...page, schedules: [] }).text).toContain('covers no stored')
+  expect(schedulesLead(report).text).toContain('covers no stored')
+  expect(schedulesLead({ ...report, hasStoredSchedules: false }).text).not.toContain('covers')
+})
+
+it('names the paused queue that makes a schedule overdue', () => {
+  const paused = [{ application: 'schedule.report' }]
+  const report = { ...recordSchedules({ nextMs: atMs - 300_000 }), paused }
+  expect(schedulesLead(report).text).toContain('because its queue schedule.report is paused')
 })

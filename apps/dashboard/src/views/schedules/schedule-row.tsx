@@ -1,3 +1,4 @@
+import type { ScheduleReport } from '@nodosum/admin/internal'
 import { useState } from 'preact/hooks'
 import { plural } from '../../format/names.ts'
 import { age, text } from '../../format/quantities.ts'
@@ -5,7 +6,13 @@ import { moment } from '../../format/times.ts'
 import { call } from '../../live/admin-api.ts'
 import { ConfirmedAction } from '../../parts/confirmed-action.tsx'
 import { Cross, StateMark } from '../../parts/state-mark.tsx'
-import { isOverdue, type Schedule, timingOf } from '../../summaries/schedules.ts'
+import {
+  isOverdue,
+  isQueuePaused,
+  queueOf,
+  type Schedule,
+  timingOf,
+} from '../../summaries/schedules.ts'
 
 const actions = {
   trigger: {
@@ -16,18 +23,17 @@ const actions = {
   pause: {
     verb: 'Pause',
     text: 'Stops new runs on all nodes, also across restarts. Unfinished runs continue.',
-    done: 'Paused.',
   },
   resume: {
     verb: 'Resume',
     text: 'Continues from now. The runs that were due during the pause are skipped.',
-    done: 'Resumed.',
   },
 } as const
 
 interface CellProps {
   readonly schedule: Schedule
   readonly atMs: number
+  readonly paused: ScheduleReport['paused']
 }
 
 interface RowProps extends CellProps {
@@ -83,9 +89,11 @@ export function ScheduleRow({ mayOperate, reload, ...cell }: RowProps) {
               {...actions[open]}
               name={name}
               title={`${actions[open].verb}: ${name}`}
-              act={() =>
-                call('POST', `schedules/${encodeURIComponent(name)}/${open}`).finally(reload)
-              }
+              act={async () => {
+                await call('POST', `schedules/${encodeURIComponent(name)}/${open}`).finally(reload)
+                // The row itself shows a pause and its end.
+                if (open !== 'trigger') setOpen(null)
+              }}
             />
             <button type="button" class="link" onClick={() => setOpen(null)}>
               Close
@@ -137,7 +145,7 @@ function CurrentRun({ schedule: { name, current, unfinished, isStuck }, atMs }: 
   )
 }
 
-function NextRun({ schedule, atMs }: CellProps) {
+function NextRun({ schedule, atMs, paused }: CellProps) {
   const { nextMs, isPaused } = schedule
   if (nextMs === null) return <td>{isPaused ? 'paused' : 'not planned yet'}</td>
   const distance = text(age(Math.abs(nextMs - atMs)))
@@ -146,6 +154,11 @@ function NextRun({ schedule, atMs }: CellProps) {
     <td>
       {isOverdue(schedule, atMs) ? <b class="doubt">{distance} overdue</b> : onTime}
       <small>{moment(nextMs, atMs)}</small>
+      {isQueuePaused(queueOf(schedule), paused) && (
+        <small>
+          <a href={jobsOf(schedule.name, {})}>its queue is paused</a>
+        </small>
+      )}
     </td>
   )
 }

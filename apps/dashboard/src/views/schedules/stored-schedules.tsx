@@ -1,9 +1,10 @@
 import type { StoredSchedulePage } from '@nodosum/admin'
-import { useEffect, useState } from 'preact/hooks'
+import type { ScheduleReport } from '@nodosum/admin/internal'
+import { useEffect, useMemo, useState } from 'preact/hooks'
 import { duration, text } from '../../format/quantities.ts'
 import { clock, moment } from '../../format/times.ts'
 import { call } from '../../live/admin-api.ts'
-import { once, usePolled } from '../../live/polled.ts'
+import { usePolled } from '../../live/polled.ts'
 import { useAction } from '../../parts/action.tsx'
 import { usePages } from '../../parts/pages.tsx'
 import { SearchForm } from '../../parts/search-form.tsx'
@@ -12,21 +13,45 @@ import { Cross, StateMark } from '../../parts/state-mark.tsx'
 import { withQuery } from '../../parts/url-query.ts'
 import { Banner } from '../../sections/banner.tsx'
 import { queueName, restrictedNotice } from '../../summaries/jobs.ts'
-import { timingOf } from '../../summaries/schedules.ts'
+import {
+  isOverdue,
+  isQueuePaused,
+  type ShownSchedules,
+  type StoredSchedule,
+  timingOf,
+} from '../../summaries/schedules.ts'
 import { jobsHash } from '../jobs/jobs-hash.ts'
 import { PollProblem, type ViewProps } from '../view.tsx'
-import { type StoredSchedule, TimingForm } from './timing-form.tsx'
+import { TimingForm } from './timing-form.tsx'
 
 const pageSize = '20'
+/** Each read is audited, so the list is read often only while a run is near or under way. */
+const intervalsMs = { busy: 3_000, quiet: 30_000 }
+
+const toggles = {
+  pause: {
+    verb: 'Pause',
+    path: 'stored-schedules/pause',
+    text: 'Stops new runs, even if your code sets this schedule again. Jobs that it has already enqueued still run.',
+    done: 'Paused',
+  },
+  resume: {
+    verb: 'Resume',
+    path: 'stored-schedules/resume',
+    text: 'Continues from now. The runs that were due during the pause are skipped.',
+    done: 'Resumed',
+  },
+}
 
 interface StoredSchedulesProps {
   readonly view: ViewProps
+  readonly paused: ScheduleReport['paused']
   /** Shares the page with the headline, because each read is audited. */
-  readonly onPage: (page: StoredSchedulePage | null) => void
+  readonly onPage: (page: ShownSchedules | null) => void
 }
 
 /** The schedules of `jobs.setSchedule`. There can be very many, so the database searches and pages them. */
-export function StoredSchedules({ view, onPage }: StoredSchedulesProps) {
+export function StoredSchedules({ view, paused, onPage }: StoredSchedulesProps) {
   const { query, canViewPayloads } = view
   const application = query.get('application')
   const only = application
@@ -55,7 +80,7 @@ export function StoredSchedules({ view, onPage }: StoredSchedulesProps) {
       }
     >
       {canViewPayloads ? (
-        <List key={String(query)} view={view} onPage={onPage} />
+        <List key={String(query)} {...{ view, paused, onPage }} />
       ) : (
         <p class="soft">Their ids are application data, so the list requires the payloads scope.</p>
       )}
@@ -63,16 +88,24 @@ export function StoredSchedules({ view, onPage }: StoredSchedulesProps) {
   )
 }
 
-function List({ view, onPage }: StoredSchedulesProps) {
+function List({ view, paused, onPage }: StoredSchedulesProps) {
   const { application, method, find: search } = Object.fromEntries(view.query)
   const { after, buttons } = usePages()
+  const [pace, setPace] = useState<keyof typeof intervalsMs>('quiet')
+  // The removed row goes with the next read, so it cannot keep its own outcome.
+  const [removedId, onRemoved] = useState<string | null>(null)
   const polled = usePolled<StoredSchedulePage>(
     withQuery('stored-schedules', { application, method, search, after, limit: pageSize }),
-    once,
+    intervalsMs[pace],
   )
   const { data, atMs, error, reload } = polled
-  useEffect(() => onPage(data), [data])
   const { schedules = [], next = null } = data ?? {}
+  const readMs = useMemo(() => view.report.atMs, [data])
+  useEffect(() => {
+    const isAll = !(application || method || search || after || next || data?.isRestricted)
+    onPage(data === null || error !== null ? null : { schedules, isAll, atMs: readMs })
+    setPace(schedules.some((one) => isBusy(one, readMs)) ? 'busy' : 'quiet')
+  }, [data, error])
   if (error?.includes('requires a store that all nodes share'))
     return <p class="soft">Stored schedules require PostgreSQL, which this node does not use.</p>
   const none = view.query.size > 0 ? 'No stored schedule matches.' : 'No stored schedules.'
@@ -85,7 +118,7 @@ function List({ view, onPage }: StoredSchedulesProps) {
         <p>{after || next ? 'None on this page.' : none}</p>
       )}
       {schedules.length > 0 && (
-        <table>
+        <table class={error === null ? undefined : 'is-old'}>
           <thead>
             <tr>
               <th>Schedule</th>
@@ -98,10 +131,14 @@ function List({ view, onPage }: StoredSchedulesProps) {
             </tr>
           </thead>
           {schedules.map((schedule) => (
-            <Row key={`${queueName(schedule)} ${schedule.id}`} {...{ schedule, view, reload }} />
+            <Row
+              key={`${queueName(schedule)} ${schedule.id}`}
+              {...{ schedule, view, paused, readMs, reload, onRemoved }}
+            />
           ))}
         </table>
       )}
+      <div role="status">{removedId !== null && <p class="outcome">Removed {removedId}.</p>}</div>
       <p class="buttons">
         {buttons(next)}
         {atMs !== null && <span class="soft">As of {clock(atMs)}.</span>}
@@ -110,6 +147,27 @@ function List({ view, onPage }: StoredSchedulesProps) {
         </button>
       </p>
     </>
+  )
+}
+
+function isBusy({ isPaused, nextMs, lastRun }: StoredSchedule, atMs: number): boolean {
+  const isUnderWay = lastRun?.state === 'waiting' || lastRun?.state === 'running'
+  return isUnderWay || (!isPaused && nextMs - atMs < intervalsMs.quiet)
+}
+
+function NextRun({ schedule, paused, readMs }: Pick<RowProps, 'schedule' | 'paused' | 'readMs'>) {
+  const { application, method, nextMs, isPaused } = schedule
+  if (isPaused) return <td>paused</td>
+  return (
+    <td>
+      {moment(nextMs, readMs)}
+      {isOverdue(schedule, readMs) && <small class="doubt">overdue</small>}
+      {isQueuePaused(schedule, paused) && (
+        <small>
+          <a href={jobsHash({ application, method })}>its queue is paused</a>
+        </small>
+      )}
+    </td>
   )
 }
 
@@ -132,15 +190,18 @@ function LastRun({ run, atMs }: { run: StoredSchedule['lastRun']; atMs: number }
 interface RowProps {
   readonly schedule: StoredSchedule
   readonly view: ViewProps
+  readonly paused: ScheduleReport['paused']
+  readonly readMs: number
   readonly reload: () => void
+  readonly onRemoved: (id: string) => void
 }
 
-function Row({ schedule, view: { mayManageJobs, report }, reload }: RowProps) {
-  const { application, method, id, group, nextMs, payload } = schedule
+function Row({ schedule, view: { mayManageJobs, report }, reload, onRemoved, ...times }: RowProps) {
+  const { application, method, id, group, isPaused, payload } = schedule
   const [isOpen, setIsOpen] = useState(false)
   // A removed row stays until the list is read again, so that the next row does not move under the pointer.
-  const [removed, setRemoved] = useState<StoredSchedule | null>(null)
-  const isRemoved = removed === schedule
+  const [isRemoved, setIsRemoved] = useState(false)
+  useEffect(() => setIsRemoved(false), [schedule])
   const action = useAction(mayManageJobs)
   const remove = (): void => {
     setIsOpen(false)
@@ -150,8 +211,9 @@ function Row({ schedule, view: { mayManageJobs, report }, reload }: RowProps) {
       verb: 'Remove permanently',
       act: async () => {
         await call('POST', 'stored-schedules/remove', { application, method, id })
-        setRemoved(schedule)
-        return { done: `Removed ${id}.` }
+        setIsRemoved(true)
+        onRemoved(id)
+        return {}
       },
     })
   }
@@ -165,6 +227,19 @@ function Row({ schedule, view: { mayManageJobs, report }, reload }: RowProps) {
         await call('POST', 'stored-schedules/run', { application, method, id })
         reload()
         return { done: 'The job is enqueued. Open it under Last run to follow it.' }
+      },
+    })
+  }
+  const toggle = isPaused ? toggles.resume : toggles.pause
+  const pauseOrResume = (): void => {
+    setIsOpen(false)
+    void action.propose({
+      title: `${toggle.verb} ${id} of ${queueName(schedule)}?`,
+      text: toggle.text,
+      verb: toggle.verb,
+      act: async () => {
+        await call('POST', toggle.path, { application, method, id }).finally(reload)
+        return { done: `${toggle.done} ${id}.` }
       },
     })
   }
@@ -191,9 +266,10 @@ function Row({ schedule, view: { mayManageJobs, report }, reload }: RowProps) {
             <a href={jobsHash({ find: id })}>Find its runs</a>
           </small>
         </td>
-        <td>{moment(nextMs, report.atMs)}</td>
+        <NextRun schedule={schedule} {...times} />
         <td class="schedule-buttons">
           {action.button('Run now…', runNow, isRemoved)}
+          {action.button(`${toggle.verb}…`, pauseOrResume, isRemoved)}
           <button
             type="button"
             class="button"

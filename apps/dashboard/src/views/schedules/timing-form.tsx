@@ -1,10 +1,8 @@
-import type { StoredSchedulePage } from '@nodosum/admin'
 import { useEffect, useId, useState } from 'preact/hooks'
 import { call } from '../../live/admin-api.ts'
 import type { Action } from '../../parts/action.tsx'
-import { units } from '../../summaries/schedules.ts'
+import { type StoredSchedule, units } from '../../summaries/schedules.ts'
 
-export type StoredSchedule = StoredSchedulePage['schedules'][number]
 type Ticks = { readonly ticks: readonly number[] }
 
 const typingPauseMs = 400
@@ -27,13 +25,15 @@ export function TimingForm({ schedule, action, onSaved, onClose }: TimingFormPro
   const timing = isCron
     ? { cron: fields.cron, timeZone }
     : { everyMs: Math.round(Number(fields.every) * Number(fields.unitMs)) }
+  const describe = ({ ticks }: Ticks): string =>
+    `${schedule.isPaused ? 'It stays paused. ' : ''}${nextRuns(ticks, timeZone)}`
   const send = (dryRun: boolean) =>
     call<Ticks>('POST', 'stored-schedules/edit', { application, method, id, ...timing, dryRun })
   useEffect(() => {
     let isWanted = true
     const check = async (): Promise<void> => {
       const checked = await send(true).then(
-        ({ ticks }) => ({ text: nextRuns(ticks, timeZone), problem: '' }),
+        (ticks) => ({ text: describe(ticks), problem: '' }),
         (error: Error) => ({ text: '', problem: error.message }),
       )
       if (isWanted) setPreview(checked)
@@ -48,9 +48,9 @@ export function TimingForm({ schedule, action, onSaved, onClose }: TimingFormPro
   const save = (event: Event): void => {
     event.preventDefault()
     void action.run(async () => {
-      const { ticks } = await send(false)
+      const ticks = await send(false)
       onSaved()
-      return { done: `Saved. ${nextRuns(ticks, timeZone)}`, failed: '' }
+      return { done: `Saved. ${describe(ticks)}`, failed: '' }
     })
   }
   const bind = (name: keyof typeof fields) => ({
