@@ -6,13 +6,15 @@ function fail(): Promise<never> {
   return Promise.reject(new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message))
 }
 
+const noLetters = { list: fail, read: fail, replay: fail, purge: fail }
+
 /** Stands in on a node without jobs. Other nodes may have some, so no query returns an empty result. */
 export const noJobs: NodeJobs = {
   stored: null,
   isStoreShared: false,
   openOutbox: fail,
   backUpStore: fail,
-  deadLettersFor: () => ({ list: fail, read: fail, replay: fail, purge: fail }),
+  deadLettersFor: () => ({ ...noLetters, matching: () => noLetters }),
   jobs: {
     ...{ get: fail, list: fail, count: fail, countGroups: fail, listSchedules: fail },
     ...{ cancel: fail, reschedule: fail, runNow: fail, stop: fail },
