@@ -153,6 +153,14 @@ function queueProblem(queue: QueueProgress, context: QueueContext): HealthProble
       ],
     }
   }
+  const { group = 0, orderingKey = 0 } = queue.holds ?? {}
+  if (orderingKey > 0 && group + orderingKey >= waiting) {
+    return {
+      title: backlogTitle(application),
+      detail: `${backlog}, with ${orderingKey} behind an earlier job that has the same orderingKey`,
+      remedy: `More workers do not help. Look for a slow, delayed or retrying job with "nodosum jobs list --application ${application}".`,
+    }
+  }
   if (queue.isAtDefaultLimit) {
     return {
       title: backlogTitle(application),

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest'
 import { memoryStore } from '../../../store/src/memory/memory-store.ts'
 import { Outbox } from '../../src/engine/outbox.ts'
-import { judgeQueue } from '../../src/stats/health.ts'
+import { jobsHealth, judgeQueue } from '../../src/stats/health.ts'
 import type { QueueProgress } from '../../src/stats/job-stats.ts'
 import { defaults, job, outboxDependencies, threw } from '../fixtures.ts'
 import { virtualTime } from '../virtual-time.ts'
@@ -61,4 +61,17 @@ describe('judgeQueue', () => {
       expect(await judgedAfter(2_000)).toEqual({ verdicts: [], isUnhealthy: false })
     },
   )
+})
+
+it.each([
+  [10, 'orderingKey'],
+  [9, 'Add workers'],
+])('advises on a backlog of 10, of which %i wait for their key: %s', (orderingKey, remedy) => {
+  const queue = {
+    ...{ application: 'mail', waiting: 10, running: 1, waitedMs: 6_000 },
+    holds: { group: 0, orderingKey, workers: [] },
+  } as Partial<QueueProgress> as QueueProgress
+  const context = { options, isShared: true, wallMs: 0, failedMethods: () => [] }
+  const text = JSON.stringify(jobsHealth([queue], context, []))
+  expect(new Set(text.match(/orderingKey|Add workers/g))).toEqual(new Set([remedy]))
 })
