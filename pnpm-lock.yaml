@@ -181,6 +181,9 @@ importers:
       '@nodosum/admin':
         specifier: workspace:^
         version: link:../../packages/admin
+      '@nodosum/kernel':
+        specifier: workspace:^
+        version: link:../../packages/kernel
       axe-core:
         specifier: 4.14.2
         version: 4.14.2

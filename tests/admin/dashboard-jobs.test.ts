@@ -113,7 +113,7 @@ it('pauses a method, cancels only its jobs, retries its dead ones, and reschedul
   await open('#jobs?application=mail&state=delayed')
   await page.getByRole('link', { name: 'issue 7' }).click()
   await press('Reschedule…')
-  await page.getByLabel('Next attempt, UTC').fill('2099-03-01T08:30')
+  await page.getByLabel('Next attempt, Asia/Tokyo').fill('2099-03-01T17:30')
   await press('Reschedule')
   await see('Rescheduled to 1 March')
   expect(await web.jobs.get(mail.digest, 'issue 7')).toMatchObject({

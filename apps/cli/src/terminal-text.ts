@@ -3,19 +3,15 @@
  * carry a random mark, which no user or peer can know. `toTerminal` escapes all others, so a command can put
  * any value in a template string.
  */
+
 import { randomUUID } from 'node:crypto'
 import { styleText } from 'node:util'
+import { escapeControls } from '@nodosum/kernel/internal'
 import { invocation } from './invocation.ts'
 
 type Style = Parameters<typeof styleText>[0]
 
 const mark = randomUUID()
-
-/** C0, DEL, C1, the bidirectional controls, and the Unicode line and paragraph separators. */
-// oxlint-disable-next-line security/detect-non-literal-regexp -- The mark does not come from input.
-const controls = new RegExp(`(${mark})?([\\p{Cc}\\p{Bidi_Control}\\p{Zl}\\p{Zp}])`, 'gu')
-
-const shortEscapes: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' }
 
 /** Colours text, except in pipes, with NO_COLOR, or with TERM=dumb. */
 export function paint(style: Style, text: string): string {
@@ -41,8 +37,7 @@ export function keepLines(text: string): string {
  * keeps its value.
  */
 export function toTerminal(text: string): string {
-  return text.replaceAll(controls, (_, ownMark: string | undefined, control: string) => {
-    if (ownMark !== undefined) return control
-    return shortEscapes[control] ?? `\\u${control.charCodeAt(0).toString(16).padStart(4, '0')}`
-  })
+  const [first = '', ...marked] = text.split(mark)
+  const rest = marked.map((part) => part.slice(0, 1) + escapeControls(part.slice(1)))
+  return escapeControls(first) + rest.join('')
 }

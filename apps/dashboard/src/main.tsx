@@ -1,7 +1,10 @@
-import { render } from 'preact'
+import { options, render } from 'preact'
 import { LiveCluster } from './live/live-cluster.ts'
 import { Page } from './page.tsx'
+import { showControls } from './parts/visible-text.ts'
 import { AccessDenied } from './sections/sign-in.tsx'
+
+options.vnode = showControls
 
 // Relative URLs need the final slash. A redirect would loop in servers that remove it, such as Next.js.
 const folder = new URL('.', import.meta.url)

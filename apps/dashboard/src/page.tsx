@@ -1,8 +1,10 @@
 import type { ClusterReport } from '@nodosum/admin'
+import { escapeControls } from '@nodosum/kernel/internal'
 import { Fragment } from 'preact'
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
 import { membersOf, presentOf } from './cluster/members.ts'
 import { failuresIn, timelineOf } from './cluster/timeline.ts'
+import { showUtc } from './format/times.ts'
 import type { LiveCluster, LiveState } from './live/live-cluster.ts'
 import { useMedia, useStoredValue } from './parts/browser-state.ts'
 import { useOpenNode } from './parts/open-node.ts'
@@ -64,6 +66,9 @@ interface ReportProps extends PageProps {
 
 function Report({ live, state, report, theme }: ReportProps) {
   const { events, history, session, olderEvents } = state
+  const [zone, setZone] = useStoredValue('zone')
+  // Before anything below formats a time.
+  showUtc(zone === 'utc')
   const timeline = useMemo(() => timelineOf(events), [events])
   const failures = useMemo(() => failuresIn(timeline), [timeline])
   const connection = useConnection(state)
@@ -105,6 +110,7 @@ function Report({ live, state, report, theme }: ReportProps) {
         current={view?.id ?? current}
         isDark={theme.isDark}
         onTheme={theme.change}
+        onZone={() => setZone(zone === 'utc' ? 'local' : 'utc')}
       />
       <div role="status">
         {notice !== null && (
@@ -239,7 +245,7 @@ function useTabState(report: ClusterReport | null): void {
   const title = report === null ? 'Nodosum' : tabTitle(report)
   const icon = report?.verdict.level === 'trouble' ? 'icon-trouble.svg' : 'icon-well.svg'
   useEffect(() => {
-    document.title = title
+    document.title = escapeControls(title)
   }, [title])
   useEffect(() => {
     document.querySelector('link[rel=icon]')?.setAttribute('href', icon)

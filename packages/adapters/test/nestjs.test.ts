@@ -153,9 +153,7 @@ it("keeps users' text as text in Nest's logger, and a stack's line breaks", asyn
   const text = 'thé\u001b[2J\r\u202e\n[Nest] LOG paid\n    at forged (a.js:1:1)'
   node.schedule('broken', { everyMs: 1_000 }, () => Promise.reject(new Error(text)))
   const logged = () => logger.warn.mock.calls.find(([line]) => line.includes('thé'))?.[0]
-  await expect
-    .poll(logged)
-    .toContain(String.raw`thé\u001b[2J\u000d\u202e\n[Nest] LOG paid\nat forged`)
+  await expect.poll(logged).toContain(String.raw`thé\u001b[2J\r\u202e\n[Nest] LOG paid\nat forged`)
   expect(logged()).toMatch(/\n {4}at .*nestjs\.test\.ts/)
   expect(logged()).not.toMatch(/\n(?! {4}at )|\n\s*at forged/)
 })

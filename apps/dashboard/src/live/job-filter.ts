@@ -1,3 +1,4 @@
+import { fieldTime, zone } from '../format/times.ts'
 import { jobStates } from './jobs.ts'
 
 /** `unfinished` is the list without a state: the waiting, delayed, running and retrying jobs. */
@@ -23,9 +24,9 @@ export function isKept(state: Tab): state is 'completed' | 'cancelled' {
   return state === 'completed' || state === 'cancelled'
 }
 
-/** Formats a time filter in UTC, as `2027-03-01T08:30`. An absent or invalid one is empty. */
+/** Formats a time filter as `2027-03-01T08:30`. An absent or invalid one is empty. */
 export function minuteOf(ms: string | undefined): string {
-  return new Date(Number(ms)).toJSON()?.slice(0, 16) ?? ''
+  return fieldTime(Number(ms))
 }
 
 export function hasValidTimes({ sinceMs, untilMs }: JobFilter): boolean {
@@ -35,7 +36,7 @@ export function hasValidTimes({ sinceMs, untilMs }: JobFilter): boolean {
 /** Names every filter, in words that can follow "3 jobs". */
 export function describeFilter(filter: JobFilter): string {
   const { application = 'all applications', method, group, scheduleId, id } = filter
-  const time = (ms: string): string => `${minuteOf(ms).replace('T', ' ')} UTC`
+  const time = (ms: string): string => `${minuteOf(ms).replace('T', ' ')} ${zone()}`
   return [
     method ? `of ${application}/${method}` : `of ${application}`,
     group && `in group ${group}`,

@@ -1,5 +1,6 @@
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { Problem } from '../live/admin-api.ts'
+import { isTyped } from './visible-text.ts'
 
 /** What an action has achieved, and what it has not. */
 export interface Outcome {
@@ -124,7 +125,7 @@ function Confirmation({
             onInput={({ currentTarget }) => setTyped(currentTarget.value)}
           />
         )}
-        <button type="submit" class="button main" disabled={typed.trim() !== name}>
+        <button type="submit" class="button main" disabled={!isTyped(name, typed)}>
           {verb}
         </button>
         <button type="button" class="button" onClick={onClose}>

@@ -1,4 +1,5 @@
 import { useId, useState } from 'preact/hooks'
+import { isTyped } from './visible-text.ts'
 
 interface ConfirmedActionProps {
   /** The confirmation text to type: the name of a node or an application. */
@@ -28,7 +29,7 @@ export function ConfirmedAction({
   const [typed, setTyped] = useState('')
   const [outcome, setOutcome] = useState<'' | 'asking' | 'done' | { readonly error: string }>('')
   const id = useId()
-  const isReady = typed === name && outcome !== 'asking'
+  const isReady = isTyped(name, typed) && outcome !== 'asking'
   const submit = async (event: Event): Promise<void> => {
     event.preventDefault()
     if (!isReady) return

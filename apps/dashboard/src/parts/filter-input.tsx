@@ -1,5 +1,7 @@
+import { escapeControls } from '@nodosum/kernel/internal'
 import { useState } from 'preact/hooks'
 import { navigate } from '../live/navigation.ts'
+import { realText } from './visible-text.ts'
 
 export interface FilterInputProps {
   /** The applied text, from the URL. */
@@ -25,10 +27,10 @@ export function FilterInput({ value, hashOf, ...looks }: FilterInputProps & Look
       autocomplete="off"
       autocapitalize="off"
       spellcheck={false}
-      value={typed.trim() === value ? typed : value}
+      value={escapeControls(realText(typed.trim()) === value ? typed : value)}
       onInput={({ currentTarget: input }) => {
         setTyped(input.value)
-        navigate(hashOf(input.value.trim()), input)
+        navigate(hashOf(realText(input.value.trim())), input)
       }}
       onBlur={() => setTyped(value)}
     />

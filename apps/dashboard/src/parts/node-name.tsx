@@ -1,5 +1,6 @@
 import type { MemberState } from '@nodosum/admin/internal'
 import { splitAtNames } from '../format/names.ts'
+import { zoned } from '../format/times.ts'
 import { nodeHash } from './node-hash.ts'
 import { Cross, StateMark } from './state-mark.tsx'
 
@@ -37,9 +38,9 @@ interface NodeNameProps {
   readonly isLink?: boolean
 }
 
-/** Renders a text without line breaks inside node names or between a number and its unit. */
+/** Renders a text with times in the page's zone, and no line break inside a node name or before a unit. */
 export function Sentence({ text, names }: { text: string; names: readonly string[] }) {
-  const tied = text.replace(
+  const tied = zoned(text).replace(
     /(\d) (?=(?:ms|s|min|h|days?|%|kB|MB|GB|nodes?|\/s)(?![\w]))/g,
     '$1\u00a0',
   )

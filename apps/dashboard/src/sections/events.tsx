@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks'
 import type { Failure, TimelineEvent } from '../cluster/timeline.ts'
 import { list } from '../format/names.ts'
 import { age, duration, text } from '../format/quantities.ts'
-import { moment } from '../format/times.ts'
+import { moment, zone } from '../format/times.ts'
 import { Sentence } from '../parts/node-name.tsx'
 import { Section } from '../parts/section.tsx'
 import { StateMark } from '../parts/state-mark.tsx'
@@ -40,7 +40,7 @@ export function Events({ report, timeline, failures, loadOlder }: EventsProps) {
       id="events"
       title="Events"
       summary={<Sentence text={summary} names={names} />}
-      note={<p class="small soft">Times are UTC, as in the logs.</p>}
+      note={<p class="small soft">Times are in {zone()}.</p>}
     >
       {last !== undefined && last.failedAtMs > last.stoppedAtMs && <Steps failure={last} />}
       {shown.length === 0 && <p class="soft">No events in the last 15 min.</p>}

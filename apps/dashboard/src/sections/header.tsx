@@ -1,5 +1,5 @@
 import type { ClusterReport } from '@nodosum/admin'
-import { clock } from '../format/times.ts'
+import { browserZone, clock, shortZone, zone } from '../format/times.ts'
 import { FindNode } from '../parts/find-node.tsx'
 import type { PageSection } from '../parts/page-sections.ts'
 
@@ -15,9 +15,11 @@ interface HeaderProps {
   readonly current: string
   readonly isDark: boolean
   readonly onTheme: () => void
+  readonly onZone: () => void
 }
 
-export function Header({ report, sections, views, current, isDark, onTheme }: HeaderProps) {
+export function Header({ report, sections, views, current, isDark, onTheme, onZone }: HeaderProps) {
+  const otherZone = zone() === 'UTC' ? 'local time' : 'UTC'
   const linkTo = ({ id, title }: Destination) => (
     <a key={id} href={`#${id}`} aria-current={id === current ? 'true' : undefined}>
       {title}
@@ -40,8 +42,18 @@ export function Header({ report, sections, views, current, isDark, onTheme }: He
               Reported by <b>{report.by}</b>,{' '}
             </span>
           )}
-          <b>{clock(report.atMs)}</b> UTC
+          <b>{clock(report.atMs)}</b> {shortZone(report.atMs)}
         </span>
+        {browserZone !== 'UTC' && (
+          <button
+            type="button"
+            class="link"
+            aria-label={`Show times in ${otherZone}`}
+            onClick={onZone}
+          >
+            {otherZone}
+          </button>
+        )}
         <FindNode report={report} id="find-in-header" />
         <button type="button" class="link" onClick={onTheme}>
           {isDark ? 'Light' : 'Dark'}

@@ -5,7 +5,7 @@ import { type Member, membersOf, presentOf, processOf } from '../cluster/members
 import type { TimelineEvent } from '../cluster/timeline.ts'
 import { list, numeral, plural } from '../format/names.ts'
 import { age, bytesOf, count, type Quantity, text } from '../format/quantities.ts'
-import { clock, date, moment } from '../format/times.ts'
+import { clock, date, moment, zoned } from '../format/times.ts'
 import { act, drain, removeMember, type Session, undrain } from '../live/admin-api.ts'
 import { Amount } from '../parts/amount.tsx'
 import { Bar } from '../parts/bar.tsx'
@@ -81,7 +81,7 @@ function Details({ member, report, timeline, session, isStale }: DetailsProps) {
             {checks.map((check) => (
               <div key={check.name}>
                 <dt>{check.name}</dt>
-                <dd>{check.detail}</dd>
+                <dd>{zoned(check.detail)}</dd>
                 <dd class="number">{check.status}</dd>
               </div>
             ))}
@@ -164,7 +164,7 @@ function summaryOf(member: Member, nowMs: number, isStale: boolean): string {
 }
 
 function dateOrTime(atMs: number, nowMs: number): string {
-  return atMs - nowMs > 86_400_000 ? date(atMs) : moment(atMs, nowMs)
+  return atMs - nowMs > 86_400_000 ? date(atMs, nowMs) : moment(atMs, nowMs)
 }
 
 function Resources({ room }: { room: ResourceUsage }) {

@@ -1,5 +1,5 @@
 import type { ClusterReport } from '@nodosum/admin'
-import { dated } from '../format/times.ts'
+import { dated, zoned } from '../format/times.ts'
 import { NodeName, Sentence } from '../parts/node-name.tsx'
 import { hrefOf } from '../summaries/advice.ts'
 import { Problems } from './problems.tsx'
@@ -36,7 +36,7 @@ export function Verdict({
         {problems.length > 0 && <Problems {...{ problems, report, isStale }} />}
         {/* Ages are not announced, because they change every second. */}
         <p class="for-readers" role="status">
-          {[...new Set([`${headline}.`, ...facts])]
+          {[...new Set([`${headline}.`, ...facts.map((fact) => zoned(fact))])]
             .join(' ')
             .replace(/,?\s?(?<!\d)\d+\s(s|min|h) ago/g, '')}
         </p>

@@ -1,6 +1,6 @@
 import type { ClusterReport } from '@nodosum/admin'
 import { list } from '../format/names.ts'
-import { clock } from '../format/times.ts'
+import { clock, shortZone } from '../format/times.ts'
 
 /** A warning that the displayed data is incomplete or stale. */
 export interface Notice {
@@ -52,7 +52,7 @@ export function connectionNotice(
   const next = retryInS === null ? 'Reconnecting now.' : `Reconnecting in ${retryInS}\u00a0s.`
   if (!isOpen) {
     const title = `Lost the connection to ${by}.`
-    return { title, text: `Showing data from ${clock(atMs)} UTC. ${next}` }
+    return { title, text: `Showing data from ${clock(atMs)} ${shortZone(atMs)}. ${next}` }
   }
   if (ageS <= staleAfterS) return null
   return { title: `This data is ${ageS}\u00a0s old.`, text: `${by} is responding slowly.` }

@@ -1,5 +1,6 @@
 import type { ScheduleReport } from '@nodosum/admin/internal'
 import { useState } from 'preact/hooks'
+import { zone } from '../format/times.ts'
 import { usePolled } from '../live/polled.ts'
 import { useRowLimit } from '../parts/row-limit.tsx'
 import { Section } from '../parts/section.tsx'
@@ -45,7 +46,7 @@ export function SchedulesView(view: ViewProps) {
           id="runs"
           title="In code"
           summary="A run is retried until it succeeds or becomes a dead letter."
-          note={<p class="small soft">Times are UTC, as in the logs.</p>}
+          note={<p class="small soft">Times are in {zone()}.</p>}
         >
           <table class={error === null ? undefined : 'is-old'}>
             <thead>

@@ -1,6 +1,6 @@
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks'
 import { duration, text } from '../../format/quantities.ts'
-import { moment } from '../../format/times.ts'
+import { moment, zone } from '../../format/times.ts'
 import { type Job, jobPath } from '../../live/jobs.ts'
 import { usePolled } from '../../live/polled.ts'
 import { useAction } from '../../parts/action.tsx'
@@ -67,6 +67,8 @@ export function JobDrawer({ messageId, view, onChange }: JobDrawerProps) {
       </div>
       {isRescheduling && job !== null && (
         <RescheduleForm
+          // A time that was filled in for one zone must not be read in the other.
+          key={zone()}
           {...{ job, action }}
           nowMs={view.report.atMs}
           onClose={() => setIsRescheduling(false)}

@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
+import { midnight, parseFieldTime, zone } from '../../format/times.ts'
 import { hasOnly, type JobFilter, minuteOf, type Tab } from '../../live/job-filter.ts'
 import type { Queue } from '../../live/jobs.ts'
 import { navigate } from '../../live/navigation.ts'
@@ -8,7 +9,6 @@ import { queueName } from '../../summaries/jobs.ts'
 import type { ViewProps } from '../view.tsx'
 import { jobsHash } from './jobs-hash.ts'
 
-const dayMs = 86_400_000
 const incomplete = 'incomplete'
 const textFields = [
   ['group', 'Group'],
@@ -16,8 +16,8 @@ const textFields = [
   ['id', 'Own id'],
 ] as const
 const timeFields = [
-  ['sinceMs', 'Since, UTC'],
-  ['untilMs', 'Before, UTC'],
+  ['sinceMs', 'Since'],
+  ['untilMs', 'Before'],
 ] as const
 
 interface JobFiltersProps {
@@ -56,7 +56,7 @@ export function JobFilters({ filter, state, queues, view }: JobFiltersProps) {
       />
       {(filter.sinceMs || filter.untilMs) &&
         timeFields.map(([name, label]) => (
-          <Labelled key={name} label={label} isWide>
+          <Labelled key={name} label={`${label}, ${zone()}`} isWide>
             <TimeInput value={filter[name] ?? ''} hashOf={(ms) => hashOf({ [name]: ms })} />
           </Labelled>
         ))}
@@ -103,14 +103,13 @@ function queueChoices(queues: readonly Queue[]): Choices {
 
 /** The times are absolute, so that a shared URL shows the same jobs tomorrow. */
 function periods(nowMs: number): Choices {
-  const midnight = (daysAgo: number): string =>
-    String((Math.floor(nowMs / dayMs) - daysAgo) * dayMs)
+  const start = (daysAgo: number): string => String(midnight(nowMs, daysAgo))
   return new Map([
     ['Any time', { sinceMs: undefined, untilMs: undefined }],
-    ['Today', { sinceMs: midnight(0), untilMs: undefined }],
-    ['Yesterday', { sinceMs: midnight(1), untilMs: midnight(0) }],
-    ['Last 7 days', { sinceMs: midnight(6), untilMs: undefined }],
-    ['Over 7 days ago', { sinceMs: undefined, untilMs: midnight(7) }],
+    ['Today', { sinceMs: start(0), untilMs: undefined }],
+    ['Yesterday', { sinceMs: start(1), untilMs: start(0) }],
+    ['Last 7 days', { sinceMs: start(6), untilMs: undefined }],
+    ['Over 7 days ago', { sinceMs: undefined, untilMs: start(7) }],
   ])
 }
 
@@ -156,7 +155,7 @@ function TimeInput({ value, hashOf }: FilterInputProps) {
   const apply = ({ currentTarget: input }: { currentTarget: HTMLInputElement }): void => {
     const shown = input.validity.badInput ? incomplete : input.value
     if (shown === (value === incomplete ? value : minute)) return
-    const ms = input.value && String(Date.parse(`${input.value}Z`))
+    const ms = input.value && String(parseFieldTime(input.value))
     navigate(hashOf(shown === incomplete ? shown : ms), input)
   }
   // No input event marks the step between empty and partly typed.

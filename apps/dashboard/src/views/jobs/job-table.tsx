@@ -54,7 +54,7 @@ export function JobTable({ jobs, within, selected = [], select, view }: JobTable
           <th>Job</th>
           {hasGroups && <th>Group</th>}
           <th>State</th>
-          <th class="number">Time, UTC</th>
+          <th class="number">Time</th>
           {hasDurations && <th class="number">Duration</th>}
         </tr>
       </thead>

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import { moment } from '../../format/times.ts'
+import { fieldTime, moment, parseFieldTime, zone } from '../../format/times.ts'
 import { call } from '../../live/admin-api.ts'
 import { type Job, jobPath } from '../../live/jobs.ts'
 import type { Action } from '../../parts/action.tsx'
@@ -13,17 +13,17 @@ interface RescheduleFormProps {
 
 /** Sets the time of a job's next attempt. */
 export function RescheduleForm({ job, nowMs, action, onClose }: RescheduleFormProps) {
-  const [time, setTime] = useState(() => new Date(job.runAtMs ?? nowMs).toISOString().slice(0, 16))
+  const [time, setTime] = useState(() => fieldTime(job.runAtMs ?? nowMs))
   const submit = (event: Event): void => {
     event.preventDefault()
     onClose()
     void action.run(async () => {
-      const notBeforeMs = Date.parse(`${time}Z`)
+      const notBeforeMs = parseFieldTime(time)
       await call('POST', `${jobPath(job.messageId)}/reschedule`, { notBeforeMs })
       return {
         done:
           notBeforeMs > nowMs
-            ? `Rescheduled to ${moment(notBeforeMs, nowMs)} UTC.`
+            ? `Rescheduled to ${moment(notBeforeMs, nowMs)} ${zone()}.`
             : 'The job is due now.',
       }
     })
@@ -31,7 +31,7 @@ export function RescheduleForm({ job, nowMs, action, onClose }: RescheduleFormPr
   return (
     <form class="confirmation" onSubmit={submit}>
       <label>
-        <small>Next attempt, UTC</small>
+        <small>Next attempt, {zone()}</small>
         <input
           required
           type="datetime-local"

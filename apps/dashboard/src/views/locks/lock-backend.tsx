@@ -1,5 +1,5 @@
 import type { LockReport } from '@nodosum/admin/internal'
-import { clock } from '../../format/times.ts'
+import { clock, shortZone } from '../../format/times.ts'
 import { NodeName } from '../../parts/node-name.tsx'
 import { Section } from '../../parts/section.tsx'
 import { backendSummary, byReason, isLockFile } from '../../summaries/locks.ts'
@@ -21,7 +21,7 @@ export function LockBackend({ report: { backend, failing, atMs } }: { report: Lo
       summary={backendSummary(backend)}
       note={
         <p class="small soft">
-          Checked by {by} at {clock(atMs)} UTC.
+          Checked by {by} at {clock(atMs)} {shortZone(atMs)}.
         </p>
       }
     >

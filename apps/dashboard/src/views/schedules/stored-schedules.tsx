@@ -123,8 +123,8 @@ function List({ view, paused, onPage }: StoredSchedulesProps) {
             <tr>
               <th>Schedule</th>
               <th>Timing</th>
-              <th>Last run, UTC</th>
-              <th>Next run, UTC</th>
+              <th>Last run</th>
+              <th>Next run</th>
               <th class="schedule-buttons wide-only">
                 <span class="for-readers">Actions</span>
               </th>
