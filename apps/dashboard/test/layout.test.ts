@@ -94,7 +94,7 @@ it.each([
   async (count, naming) => {
     const server = await FixtureServer.start(folder, recordProblems(count, namings[naming]))
     onTestFinished(() => server.close())
-    const page = await browser.newPage()
+    const page = await browser.newPage({ timezoneId: 'UTC' })
     onTestFinished(() => page.close())
     await page.goto(`${server.url}#node:${namings[naming]('shop-3')}`)
     await page.locator('#events li').first().waitFor()

@@ -50,7 +50,7 @@ afterEach(async () => {
 })
 
 async function newPage(): Promise<Page> {
-  const made = await browser.newPage()
+  const made = await browser.newPage({ timezoneId: 'UTC' })
   made.setDefaultTimeout(30_000)
   made.on('pageerror', ({ message }) => pageErrors.push(message))
   made.on('response', (response) => {

@@ -23,7 +23,7 @@ export function oneBrowser(): (options?: BrowserContextOptions) => Promise<Page>
   })
   afterAll(() => browser?.close())
   return async (options) => {
-    const page = await browser.newPage({ reducedMotion: 'reduce', ...options })
+    const page = await browser.newPage({ reducedMotion: 'reduce', timezoneId: 'UTC', ...options })
     onTestFinished(() => page.close())
     return page
   }

@@ -1,9 +1,12 @@
 import { describe, expect, it } from 'vitest'
+import { showUtc } from '../../src/format/times.ts'
 import { connectionNotice, silenceNotice } from '../../src/summaries/notices.ts'
 import { recordCluster } from '../recorded-cluster.ts'
 
 const { report } = recordCluster('well', 6)
 const fresh = { isOpen: true, ageS: 1, retryInS: null }
+
+showUtc(true)
 
 describe('notices', () => {
   it('are absent while the data is complete and fresh', () => {
