@@ -1,4 +1,4 @@
-import { useEffect, useRef } from 'preact/hooks'
+import { useLayoutEffect, useRef } from 'preact/hooks'
 
 interface SingleKeys {
   /** Single-key shortcuts can be turned off for voice control users. Escape always works. */
@@ -16,7 +16,7 @@ interface SingleKeys {
 export function useSingleKeys(keys: SingleKeys): void {
   const latest = useRef(keys)
   latest.current = keys
-  useEffect(() => {
+  useLayoutEffect(() => {
     const press = (event: KeyboardEvent): void => {
       const { isOn, sections, views, onTheme, onEscape } = latest.current
       if (event.key === 'Escape') return onEscape()
