@@ -10,11 +10,11 @@ import {
 } from '@nodosum/kernel/options/internal'
 import { invalid } from '../job-errors.ts'
 import type { DeadLetterFormat, DeadLetterSummary, OutboxDependencies } from '../ports.ts'
+import { reviveLetters } from '../records/revive-letters.ts'
 import { undoneReason, undoneRemedy, withoutUndone } from '../records/undone-job.ts'
 import { completeStore } from '../store/complete-store.ts'
 import { removeDeadLetters } from '../store/fallbacks.ts'
 import type { JobStore } from '../store/job-store.ts'
-import { reviveLetters } from '../store/revive-letters.ts'
 import { withoutSuperseded } from './own-ids.ts'
 
 /** Selects the dead letters that match all given fields. */

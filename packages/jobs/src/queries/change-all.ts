@@ -1,9 +1,9 @@
 /** Retries, cancels or purges the matching jobs of this node's store, one page per request. */
 import type { DeadLetter, JobState, StoredJob } from '@nodosum/kernel'
 import { withoutSuperseded } from '../engine/own-ids.ts'
+import { batchesOf, reviveLetters } from '../records/revive-letters.ts'
 import { withoutUndone } from '../records/undone-job.ts'
 import { removeDeadLetters } from '../store/fallbacks.ts'
-import { batchesOf, reviveLetters } from '../store/revive-letters.ts'
 import { changeJobs } from './change-job.ts'
 import { type Approval, authorizeJob } from './job-access.ts'
 import { isMatch, readRows, type Scan, scanPageSize } from './job-scan.ts'

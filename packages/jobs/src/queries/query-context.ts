@@ -1,9 +1,9 @@
 import type { DatabaseClient, DeadLetter, JobReport, Logger, StoredJob } from '@nodosum/kernel'
 import type { Located } from '../engine/workers.ts'
 import type { Job } from '../records/job-status.ts'
+import type { QueueOfLetter } from '../records/revive-letters.ts'
 import type { StoreCount } from '../stats/store-counter.ts'
 import type { JobStore } from '../store/job-store.ts'
-import type { QueueOfLetter } from '../store/revive-letters.ts'
 import type { AccessContext } from './job-access.ts'
 import type { ParseEnvelope } from './ports.ts'
 

@@ -2,8 +2,8 @@
 import type { DeadLetter } from '@nodosum/kernel'
 import { asciiJson } from '@nodosum/kernel/internal'
 import { parseRecord } from '../json-checks.ts'
-import { groupLimitOf } from '../records/group-limit.ts'
-import type { JobStore } from './job-store.ts'
+import type { JobStore } from '../store/job-store.ts'
+import { groupLimitOf } from './group-limit.ts'
 
 /** Returns nothing for a job that a node has to examine first. That costs two more writes. */
 export type QueueOfLetter = (letter: DeadLetter) => Parameters<JobStore['revive']>[4]
