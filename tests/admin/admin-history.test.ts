@@ -1,7 +1,8 @@
 import type { ClusterReport } from '@nodosum/admin'
-import { adminHandler, type Node, type NodeOptions } from 'nodosum'
+import { adminHandler, contract, job, type Node, type NodeOptions } from 'nodosum'
 import { createTestCluster, type TestCluster } from 'nodosum/testing'
 import { expect, it, onTestFinished } from 'vitest'
+import { z } from 'zod'
 
 const tokens = { read: 'r'.repeat(32) }
 
@@ -44,6 +45,39 @@ it('an unknown outcome is still reported after every process has been replaced',
   }
   const { account } = await report(cluster, 'c')
   expect(account).toMatchObject({ accepted: 1, unknownNew: 1, incomplete: ['c'], missing: [] })
+})
+
+it('a job whose handler threw is delivered, also after its workers have ended', async () => {
+  const shop = contract('shop', {
+    charge: job({ payload: z.string(), attempts: 1 }),
+    sync: job({ payload: z.string(), redeliveryMinMs: 600_000 }),
+    ship: job({ payload: z.string(), redeliveryMinMs: 100 }),
+  })
+  const fail = (): never => {
+    throw new Error('busy')
+  }
+  const worker = shop.implement({
+    charge: fail,
+    sync: fail,
+    ship: (_, { attempt }) => (attempt === 1 ? fail() : undefined),
+  })
+  const cluster = await createTestCluster({
+    nodes: ['a', 'b', 'c'],
+    time: 'virtual',
+    sharedStore: true,
+    options: (id) => ({ applications: id === 'a' ? [] : [worker] }),
+  })
+  onTestFinished(() => cluster.close())
+  for (const node of cluster.nodes) await get(node, '/livez')
+  for (const method of [shop.charge, shop.sync, shop.ship])
+    await cluster.run(cluster.node('a').enqueueMany(method, [...'0123456789']))
+  await cluster.advance(10_000)
+  const totals = { accepted: 30, delivered: 30, unknown: 0, inFlight: 0 }
+  expect((await report(cluster, 'a')).account).toMatchObject(totals)
+  await get(await cluster.restart('b'), '/livez')
+  await cluster.run(cluster.node('c').close())
+  await cluster.advance(3_000)
+  expect((await report(cluster, 'a')).account).toMatchObject({ ...totals, incomplete: ['b'] })
 })
 
 it('only nodes that may call nodosum.admin push their history', async () => {

@@ -135,6 +135,7 @@ describe('after a crash', () => {
     cluster.kill('b')
     const { account, verdict } = await watchOf('a').report()
     expect(account).toMatchObject({ accepted: 4, unknown: 4, inFlight: 0, incomplete: ['b'] })
+    expect(account.abandoned).toBe(4)
     expect(verdict.why).toMatch(/^Unknown/)
   })
 
@@ -144,6 +145,16 @@ describe('after a crash', () => {
     await cluster.leave('d')
     const { verdict } = await watchOf('a').report()
     expect(verdict.happened[0]?.text).toContain('the outcomes of calls from d are unavailable')
+  })
+
+  it('the summary omits a caller that left long after, with other calls in flight', async () => {
+    cluster.kill('b')
+    await cluster.pass(90)
+    cluster.node('c').orders = { ...cluster.node('c').orders, accepted: 1, inFlight: 1 }
+    await cluster.leave('c')
+    const { account, verdict } = await watchOf('a').report()
+    expect(account.incomplete).toContain('c')
+    expect(verdict.happened[0]?.text).toContain('no call to it is known to be lost')
   })
 
   it('the summary omits a caller that had left long before', async () => {

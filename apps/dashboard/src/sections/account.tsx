@@ -6,6 +6,7 @@ import { accountSummary } from '../summaries/account.ts'
 /** The delivery totals: how many calls were accepted, and their outcomes. */
 export function Account({ account }: { account: AccountTotals }) {
   const { accepted, delivered, rejected, expired, unknown, unknownNew, inFlight, ended } = account
+  const unknownRecent = unknownNew + (account.abandoned ?? 0)
   const terms = [
     { sign: '', value: accepted, name: 'accepted', note: 'requests, messages and jobs' },
     { sign: '=', value: delivered, name: 'delivered', note: 'reached a handler' },
@@ -19,12 +20,12 @@ export function Account({ account }: { account: AccountTotals }) {
       <div class="figure">
         <h3>Unknown outcomes</h3>
         <b class={unknownNew > 0 ? 'failed' : undefined}>
-          {count(unknownNew)}
+          {count(unknownRecent)}
           <span class="unit">{'\u00a0in 15\u00a0min'}</span>
         </b>
         <small>{accountSummary(account)}</small>
         <small>requests that timed out count as expired</small>
-        <small>jobs count only when completed</small>
+        <small>a job counts once, when its handler first returns or throws</small>
         {ended.length > 0 && <small>includes the last stats of {list(ended)}</small>}
       </div>
       <ol class="terms">

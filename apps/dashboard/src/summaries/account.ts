@@ -2,11 +2,12 @@ import type { Account } from '@nodosum/admin'
 import { list, plural } from '../format/names.ts'
 
 /** Explains the count of unknown outcomes, and names the nodes missing from the totals. */
-export function accountSummary({ unknownNew, missing, incomplete, forgotten }: Account): string {
+export function accountSummary(account: Account): string {
+  const { unknownNew, inFlight, missing, incomplete, forgotten } = account
   const crashed = forgotten ? [plural(forgotten, 'former member'), ...incomplete] : incomplete
   const withoutLoss =
     crashed.length === 0
-      ? 'every accepted call has an outcome'
+      ? `every accepted call has an outcome${inFlight > 0 ? ' or is in flight' : ''}`
       : `the last calls from ${list(crashed)} are unknown`
   const outcome =
     unknownNew === 0

@@ -122,7 +122,12 @@ describe('the summary of', () => {
   })
 
   it('the delivery totals reports unknown outcomes and missing nodes', () => {
-    expect(accountSummary(failed.account)).toBe('every accepted call has an outcome')
+    expect(accountSummary({ ...failed.account, inFlight: 0 })).toBe(
+      'every accepted call has an outcome',
+    )
+    expect(accountSummary({ ...failed.account, inFlight: 2 })).toBe(
+      'every accepted call has an outcome or is in flight',
+    )
     expect(accountSummary({ ...failed.account, incomplete: ['b'] })).toBe(
       'the last calls from b are unknown',
     )

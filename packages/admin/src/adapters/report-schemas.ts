@@ -212,6 +212,9 @@ export const clusterReport: z.ZodType<ClusterReport> = z.object({
     expired: count,
     unknown: count,
     unknownNew: count.describe('Unknown outcomes in the last 15 minutes'),
+    abandoned: count
+      .optional()
+      .describe('The part of unknown that ended processes last had in flight. Not in unknownNew'),
     inFlight: count,
     ended: names,
     incomplete: names.describe('Ended nodes whose last calls have no reported outcome'),

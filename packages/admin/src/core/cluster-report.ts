@@ -138,6 +138,8 @@ export interface Account {
   readonly unknown: number
   /** Unknown outcomes in the last 15 minutes. */
   readonly unknownNew: number
+  /** The part of `unknown` that was in flight at the last report of a process that has ended. Not in `unknownNew`. */
+  readonly abandoned?: number | undefined
   readonly inFlight: number
   /** Nodes that are unresponsive, or ended in the last 15 minutes. The totals include their last reported stats. */
   readonly ended: readonly string[]

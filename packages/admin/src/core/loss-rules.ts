@@ -80,7 +80,11 @@ function describeLostWork(
   gaps.delete(node)
   for (const name of gaps) {
     const isBack = (nodes[name]?.state ?? 'left') !== 'left'
-    if (!isBack && (leftAtMs?.get(name) ?? Infinity) < failedAtMs - detectionMs) gaps.delete(name)
+    const leftMs = leftAtMs?.get(name)
+    if (isBack || leftMs === undefined) continue
+    // The stats of a member that left much later include the outcomes of its calls to the failed node.
+    const hasReported = leftMs > failedAtMs + detectionMs && !account.missing.includes(name)
+    if (hasReported || leftMs < failedAtMs - detectionMs) gaps.delete(name)
   }
   if (account.forgotten) gaps.add(pluralize(account.forgotten, 'former member'))
   // The samples do not say which node a call went to.

@@ -169,14 +169,16 @@ function accountOf(input: MergeInput): Account {
   )
   const namesOf = (processes: readonly DepartedProcess[]): string[] =>
     listed([...stale, ...processes.map(({ report }) => report.nodeId)])
+  // A process that has ended never reports the outcomes of the calls that it had in flight.
+  const abandoned = sumOf(ended, 'inFlight')
   return {
     accepted: sumOf(all, 'accepted'),
     delivered: sumOf(all, 'delivered'),
     rejected: sumOf(all, 'rejected'),
     expired: sumOf(all, 'expired'),
-    // A process that has ended never reports the outcomes of the calls that it had in flight.
-    unknown: sumOf(all, 'unknown') + sumOf(ended, 'inFlight'),
+    unknown: sumOf(all, 'unknown') + abandoned,
     unknownNew: input.unknownNew,
+    ...(abandoned > 0 && { abandoned }),
     inFlight: sumOf(running, 'inFlight'),
     ended: namesOf(departed),
     incomplete: namesOf(incomplete),

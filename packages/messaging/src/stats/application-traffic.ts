@@ -13,7 +13,7 @@ import type { PeerTraffic } from './peer-traffic.ts'
 export interface MessageSnapshot {
   /** Messages accepted for sending. A job counts once, when its handler first finishes or fails. */
   readonly sent: number
-  /** Messages whose handler has started at the receiver. */
+  /** Messages whose handler has started at the receiver. A job counts when it counts as `sent`. */
   readonly delivered: number
   readonly received: number
   /** Messages that this node refused to accept for sending. */
@@ -44,7 +44,7 @@ export class ApplicationTraffic {
   readonly peers: PeerTraffic | null
   readonly dropped: ErrorCounts = new ErrorCounts()
   #notStored = 0
-  /** Corrects `messages.accepted`, which includes a job only once its handler has succeeded. */
+  /** Corrects `messages.accepted` and `messages.delivered`, which include a job only once its handler has succeeded. */
   #failedJobs = 0
 
   constructor(application: string, peers: PeerTraffic | null) {
@@ -57,7 +57,7 @@ export class ApplicationTraffic {
     this.peers?.countDropped(to, error)
   }
 
-  /** Counts a job as sent at its handler's first failure, and not again if a retry succeeds. */
+  /** Counts a job as sent and delivered at its handler's first failure, and not again if a retry succeeds. */
   countJobAttempt({ failures }: StoredMessage, attempt: Promise<unknown>): void {
     if (failures.some(({ code }) => code === 'ERR_NODOSUM_REMOTE_ERROR')) {
       attempt.then(
@@ -90,7 +90,7 @@ export class ApplicationTraffic {
     const { accepted, delivered, received, refused, rejected, expired, unknown } = this.messages
     return {
       sent: accepted + this.#failedJobs,
-      delivered,
+      delivered: delivered + this.#failedJobs,
       received,
       refused,
       notStored: this.#notStored,
