@@ -328,7 +328,7 @@ export class Completer<Call extends Envelope> {
     state.jobs.of(application).deadLettered += 1
     logger.warn(
       { event: 'message.dead', application, message_id: id, error_code: reason },
-      `dead-lettered a job of ${application} after ${attempts} attempts: ${reason}`,
+      `dead-lettered a job of ${application} after ${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}: ${reason}`,
     )
     const job = { messageId: id, application, position, acceptedMs, payloadBytes: payload.length }
     onDeadLetter?.({ ...job, attempts, reason, diedMs, failures }, envelope)

@@ -5,6 +5,7 @@ import { hashText } from '@nodosum/kernel/internal'
 export class Pauses {
   /** The paused methods of each application, as the hashes that routes hold. Null stands for all. */
   #paused = new Map<string, (number | null)[]>()
+  #names: readonly string[] = []
   #reads = 0
   #applied = 0
 
@@ -25,6 +26,14 @@ export class Pauses {
     return this.#paused.has(application)
   }
 
+  /** Names what is paused of an application: itself, or else its methods, such as `mail/send`. */
+  queuesOf(application: string): string[] {
+    if (this.stops(application)) return [application]
+    return this.#names
+      .filter((name) => name.startsWith(`${application} `))
+      .map((name) => name.replace(' ', '/'))
+  }
+
   async read(shared: Pick<SharedJobs, 'pauses'>): Promise<void> {
     const set = this.beginRead()
     set(await shared.pauses())
@@ -36,6 +45,7 @@ export class Pauses {
     return (names = []) => {
       if (read < this.#applied) return
       this.#applied = read
+      this.#names = names
       this.#paused = new Map()
       for (const [application = '', method] of names.map((name) => name.split(' '))) {
         const others = this.#paused.get(application) ?? []

@@ -112,7 +112,7 @@ export function jobsHealth(
     const problem = queueProblem(queue, context)
     return problem ? { ...problem, subject: { kind: 'queue', name: queue.application } } : []
   })
-  const paused = queues.filter(({ isPaused }) => isPaused).map(({ application }) => application)
+  const paused = queues.flatMap(({ pausedQueues = [] }) => pausedQueues)
   const note = paused.length === 0 ? '' : `. Jobs of ${listNames(paused)} are paused`
   return healthCheck(
     'jobs',
@@ -141,9 +141,10 @@ function queueProblem(queue: QueueProgress, context: QueueContext): HealthProble
   if (verdict === null) return null
   if (verdict === 'failing') {
     const methods = context.failedMethods(application)
+    const unfinished = waiting + queue.delayed + running + retrying
     return {
       title: failingJobsTitle(application),
-      detail: `the last ${failedInARow} attempts for ${application} failed${isShared ? ' on this node' : ''}, and ${waiting + running + retrying} jobs are pending${where}`,
+      detail: `the last ${failedInARow} attempts for ${application} failed${isShared ? ' on this node' : ''}, and ${unfinished} ${unfinished === 1 ? 'job is' : 'jobs are'} unfinished${where}`,
       remedy:
         'Find the error with "nodosum jobs list" and fix its cause. The jobs are retried automatically.',
       sinceMs: Math.round(wallMs - queue.failingMs),

@@ -44,6 +44,7 @@ export interface QueueProgress extends JobCounts {
   readonly failingMs: number
   /** Whether the application, or one of its methods, is paused. */
   readonly isPaused?: boolean | undefined
+  readonly pausedQueues?: readonly string[] | undefined
   readonly isRateLimited?: boolean | undefined
   /** Whether a worker that has no limit of the user's is using all its slots. */
   readonly isAtDefaultLimit?: boolean | undefined

@@ -58,6 +58,7 @@ export class WaitCauses {
     return {
       ...queue,
       isPaused: pauses?.affects(queue.application),
+      pausedQueues: pauses?.queuesOf(queue.application),
       isRateLimited: wait?.limit === 'rate',
       isAtDefaultLimit: wait?.limit === 'default-slots',
       noWorkerMs: this.#noWorkerMs(queue),

@@ -1,6 +1,8 @@
+import { noJobs } from '@nodosum/kernel/internal'
 import { describe, expect, it, vi } from 'vitest'
 import { memoryStore } from '../../../store/src/memory/memory-store.ts'
 import { Outbox } from '../../src/engine/outbox.ts'
+import { Pauses } from '../../src/engine/pauses.ts'
 import { jobsHealth, judgeQueue } from '../../src/stats/health.ts'
 import type { QueueProgress } from '../../src/stats/job-stats.ts'
 import { defaults, job, outboxDependencies, threw } from '../fixtures.ts'
@@ -74,4 +76,26 @@ it.each([
   const context = { options, isShared: true, wallMs: 0, failedMethods: () => [] }
   const text = JSON.stringify(jobsHealth([queue], context, []))
   expect(new Set(text.match(/orderingKey|Add workers/g))).toEqual(new Set([remedy]))
+})
+
+describe('the text of the jobs check', () => {
+  const context = { options, isShared: true, wallMs: 0, failedMethods: () => [] }
+  const textOf = (queue: Partial<QueueProgress>): string =>
+    JSON.stringify(jobsHealth([{ ...noJobs('mail'), ...queue } as QueueProgress], context, []))
+
+  it.each([
+    [{ waiting: 306, delayed: 41, running: 7, retrying: 17, dead: 33 }, '371 jobs are unfinished'],
+    [{ retrying: 1 }, '1 job is unfinished'],
+  ])('counts %o as "%s"', (counts, text) => {
+    expect(textOf({ ...counts, failedInARow: 100, failingMs: 600_000 })).toContain(text)
+  })
+
+  it.each([
+    [['mail send', 'mailer'], 'Jobs of mail/send are paused'],
+    [['mail send', 'mail'], 'Jobs of mail are paused'],
+  ])('names the pauses %j as "%s"', (names, text) => {
+    const pauses = new Pauses()
+    pauses.beginRead()(names)
+    expect(textOf({ pausedQueues: pauses.queuesOf('mail') })).toContain(text)
+  })
 })
