@@ -487,11 +487,17 @@ describe('dead letters', () => {
     expect(server.asked.slice(1)).toEqual(
       ['replay', 'purge'].map((verb) => `POST dead-letters/${verb} ${JSON.stringify(query)}`),
     )
-    // The list reloads immediately after an action.
+    // The list reloads immediately after an action, whose outcome takes the place of the row.
+    await page.route(/dead-letters\/purge$/, (route) =>
+      route.fulfill({ json: { count: 5, nodes: { 'shop-1': 5 }, silent: {} } }),
+    )
     server.play(recordCluster('well', 6))
     await nameFor('Delete').fill('shop')
     await press('Delete')
     await section().getByText('No dead letters.').waitFor()
+    expect(await section().locator('tbody').getByRole('status').textContent()).toMatch(
+      /^Deleted 5\sjobs for shop/,
+    )
   })
 
   it('are exported as JSON lines', async () => {

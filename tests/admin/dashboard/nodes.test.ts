@@ -85,7 +85,7 @@ it('reports no problem in a rolling deploy', async () => {
   await old.drain()
   await text('#now').toContain('has drained and can be stopped')
   await text('h1').toBe('All 3 nodes are healthy')
-  await text('#applications').toContain('All two are running.')
+  await text('#applications').toContain('Both are running.')
 })
 
 it.each(['its own', 'the same'])(

@@ -5,7 +5,8 @@ import { Amount, Count, Rate } from '../parts/amount.tsx'
 import { Name } from '../parts/node-name.tsx'
 import { useRowLimit } from '../parts/row-limit.tsx'
 import { Section } from '../parts/section.tsx'
-import { applicationsSummary, isDrained, userApplications } from '../summaries/applications.ts'
+import { applicationsSummary, userApplications } from '../summaries/applications.ts'
+import { isDrained } from '../summaries/cluster.ts'
 
 /** The applications, with their nodes, rates and queues. */
 export function Applications({

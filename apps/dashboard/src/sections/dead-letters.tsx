@@ -25,11 +25,19 @@ interface DeadLettersProps extends LetterPermissions {
   readonly onFound: () => void
 }
 
+/** The last replay or deletion. Its outcome takes the place of the row once that is gone. */
+interface Change {
+  readonly errorId: string
+  readonly at: number
+  readonly outcome: string
+}
+
 /** The dead letters, grouped by method and error. */
 export function DeadLetters({ events, isShown, onFound, ...shown }: DeadLettersProps) {
   const { page, error, reload } = useDeadLetters(events)
   const groups = page?.errors ?? []
   const { shown: rows, more } = useRowLimit(groups)
+  const [change, setChange] = useState<Change | null>(null)
   const isFound = error !== null || (page !== null && !isCertainlyEmpty(page))
   useEffect(() => {
     if (isFound) onFound()
@@ -37,9 +45,27 @@ export function DeadLetters({ events, isShown, onFound, ...shown }: DeadLettersP
   if (!isShown) return null
   const summary = page === null ? 'Loading…' : deadLettersSummary(page)
   const answer = error === null ? summary : `The dead letters cannot be read: ${error}`
+  const body = rows.map((group, at) => {
+    const onChange = (outcome: string): void => {
+      setChange({ errorId: group.errorId, at, outcome })
+      reload()
+    }
+    return <Row key={group.errorId} {...{ group, onChange, ...shown }} />
+  })
+  if (change !== null && !groups.some(({ errorId }) => errorId === change.errorId)) {
+    const outcome = (
+      <tr key="outcome">
+        <td />
+        <td colSpan={2}>
+          <span role="status">{change.outcome}</span>
+        </td>
+      </tr>
+    )
+    body.splice(change.at, 0, outcome)
+  }
   return (
     <Section id="dead" title="Dead letters" summary={answer}>
-      {groups.length > 0 && (
+      {body.length > 0 && (
         <div class="scrolls">
           <table>
             <thead>
@@ -49,11 +75,7 @@ export function DeadLetters({ events, isShown, onFound, ...shown }: DeadLettersP
                 <th class="number wide-only">Latest</th>
               </tr>
             </thead>
-            <tbody>
-              {rows.map((group) => (
-                <Row key={group.errorId} {...{ group, reload, ...shown }} />
-              ))}
-            </tbody>
+            <tbody>{body}</tbody>
           </table>
           {more}
         </div>
@@ -68,7 +90,7 @@ function isCertainlyEmpty({ count, silent, isRestricted }: LetterErrors): boolea
 
 interface RowProps extends Omit<DeadLettersProps, 'events' | 'isShown' | 'onFound'> {
   readonly group: LetterError
-  readonly reload: () => void
+  readonly onChange: (outcome: string) => void
 }
 
 function Row({ group, ...shown }: RowProps) {

@@ -1,6 +1,6 @@
 import type { LetterCount, LetterError, LetterQuery, OpenedLetter } from '@nodosum/admin/internal'
 import { useEffect, useState } from 'preact/hooks'
-import { list, plural } from '../format/names.ts'
+import { plural } from '../format/names.ts'
 import { moment } from '../format/times.ts'
 import {
   countDeadLetters,
@@ -28,8 +28,8 @@ export interface LetterPermissions {
 interface LetterActionsProps extends LetterPermissions {
   readonly group: LetterError
   readonly atMs: number
-  /** Called after the dead letters have changed. */
-  readonly reload: () => void
+  /** Called after a replay or a deletion, with a sentence that says what it did. */
+  readonly onChange: (outcome: string) => void
 }
 
 /** The dead letters of one group, with bulk actions. */
@@ -38,7 +38,7 @@ export function LetterActions({
   atMs,
   mayManageJobs,
   canViewPayloads,
-  reload,
+  onChange,
 }: LetterActionsProps) {
   // What the user confirms must not grow while they type.
   const [group, setGroup] = useState(current)
@@ -79,7 +79,7 @@ export function LetterActions({
       )}
       <Export name={what} {...{ query, canViewPayloads }} />
       {mayManageJobs && (
-        <Decision key={`${group.count} ${latestMs}`} {...{ what, group, query, reload }} />
+        <Decision key={`${group.count} ${latestMs}`} {...{ what, group, query, onChange }} />
       )}
     </div>
   )
@@ -90,7 +90,7 @@ interface LetterRowProps extends Pick<LetterActionsProps, 'atMs' | 'canViewPaylo
 }
 
 function LetterRow({ letter, atMs, canViewPayloads }: LetterRowProps) {
-  const { messageId, node, attempts, diedMs } = letter
+  const { messageId, attempts, diedMs } = letter
   const [opened, setOpened] = useState<Letter | OpenedLetter | string>('')
   const open = async (isOpen: boolean): Promise<void> => {
     if (!isOpen || opened !== '') return
@@ -101,9 +101,7 @@ function LetterRow({ letter, atMs, canViewPayloads }: LetterRowProps) {
     <details onToggle={({ currentTarget }) => void open(currentTarget.open)}>
       <summary>
         {messageId}
-        <span class="soft">
-          {` on ${node}, after ${plural(attempts, 'attempt')}, ${moment(diedMs, atMs)}`}
-        </span>
+        <span class="soft">{` after ${plural(attempts, 'attempt')}, ${moment(diedMs, atMs)}`}</span>
       </summary>
       {typeof opened === 'string' ? (
         <p class="soft">{opened}</p>
@@ -178,29 +176,28 @@ interface DecisionProps {
   readonly what: string
   readonly group: LetterError
   readonly query: LetterQuery
-  readonly reload: () => void
+  readonly onChange: LetterActionsProps['onChange']
 }
 
 /** The replay and delete actions. Counts the matches in the whole cluster first. */
-function Decision({ what, group, query, reload }: DecisionProps) {
+function Decision({ what, group, query, onChange }: DecisionProps) {
   const [counted, setCounted] = useState<LetterCount | string>('Counting…')
   useEffect(() => {
     void countDeadLetters(query).catch(errorText).then(setCounted)
   }, [])
   if (typeof counted === 'string') return <p class="soft">{counted}</p>
-  const { nodes, silent, skipped } = counted
+  const { silent, skipped } = counted
   const skips = skipped
     ? ` The replay skips ${plural(skipped.count, 'job')}. ${skipped.reason}.`
     : ''
   const jobs = `${plural(counted.count, 'job')} for ${what}`
-  const where = `${counted.count === 0 && skipped ? '' : `Stored on ${list(Object.keys(nodes))}.`}${unreadStores(silent)}${skips}`
   // A replay also omits jobs whose own id has been enqueued again, which only the row counts.
   const deleted = Math.max(group.count, counted.count + (skipped?.count ?? 0))
   const application = query.application ?? ''
-  const change = async (work: Promise<LetterCount>): Promise<void> => {
+  const change = async (verb: string, work: Promise<LetterCount>): Promise<void> => {
     const done = await work
-    reload()
     const unread = unreadStores(done.silent)
+    onChange(`${verb} ${plural(done.count, 'job')} for ${what}.${unread}`)
     if (unread !== '')
       throw new Error(`Incomplete: applied to ${plural(done.count, 'job')}.${unread}`)
     if (done.count === 0) throw new Error('No job was changed.')
@@ -211,9 +208,9 @@ function Decision({ what, group, query, reload }: DecisionProps) {
         name={application}
         verb="Replay"
         title={`Replay ${jobs}`}
-        text={`${where} Each node replays 100 per second, even after you close this page.`}
+        text={`Each node replays 100 per second, even after you close this page.${unreadStores(silent)}${skips}`}
         done="Replay started."
-        act={() => change(replayDeadLetters(query))}
+        act={() => change('Started to replay', replayDeadLetters(query))}
       />
       <ConfirmedAction
         name={application}
@@ -221,7 +218,7 @@ function Decision({ what, group, query, reload }: DecisionProps) {
         title={`Delete ${plural(deleted, 'job')} for ${what}`}
         text="This cannot be undone. Export the jobs first to keep a copy."
         done="Deleted."
-        act={() => change(purgeDeadLetters(query))}
+        act={() => change('Deleted', purgeDeadLetters(query))}
       />
     </>
   )

@@ -1,17 +1,13 @@
 import type { ApplicationRow, ClusterReport } from '@nodosum/admin'
 import { list, numeral, plural } from '../format/names.ts'
 import { share, text } from '../format/quantities.ts'
-import { isSchedule } from './cluster.ts'
+import { isDrained, isSchedule } from './cluster.ts'
 
 type Report = Pick<ClusterReport, 'applications' | 'topics'>
 
 /** Leaves out the applications that schedules run as, because schedules have their own view. */
 export function userApplications({ applications }: Report): [string, ApplicationRow][] {
   return Object.entries(applications).filter(([name]) => !isSchedule(name))
-}
-
-export function isDrained(row: ApplicationRow, { nodes }: Pick<ClusterReport, 'nodes'>): boolean {
-  return row.nodes.length > 0 && row.nodes.every((node) => nodes[node]?.state === 'draining')
 }
 
 /** Summarizes the applications: `All six are running.` */
@@ -41,7 +37,6 @@ export function applicationsSummary(report: Report & Pick<ClusterReport, 'nodes'
       `${list(drained)} ${drained.length === 1 ? 'runs' : 'run'} only on draining nodes.`,
   ].filter(Boolean)
   if (gaps.length > 0) return gaps.join(' ') + budget
-  const served =
-    all.length === 1 ? `${all[0]?.[0]} is running` : `All ${numeral(all.length)} are running`
-  return `${served}.${budget}`
+  if (all.length === 1) return `${all[0]?.[0]} is running.${budget}`
+  return `${all.length === 2 ? 'Both' : `All ${numeral(all.length)}`} are running.${budget}`
 }

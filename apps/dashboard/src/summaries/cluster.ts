@@ -1,4 +1,4 @@
-import type { ClusterReport } from '@nodosum/admin'
+import type { ApplicationRow, ClusterReport } from '@nodosum/admin'
 import type { JobOverview } from '@nodosum/admin/internal'
 import { membersOf, presentOf } from '../cluster/members.ts'
 import { byName, list, plural } from '../format/names.ts'
@@ -20,6 +20,10 @@ export function isSchedule(application: string): boolean {
   return application.startsWith(schedulePrefix)
 }
 
+export function isDrained(row: ApplicationRow, { nodes }: Pick<ClusterReport, 'nodes'>): boolean {
+  return row.nodes.length > 0 && row.nodes.every((node) => nodes[node]?.state === 'draining')
+}
+
 /** Says what the cluster runs. A feature that is not in use, or whose figures are unknown, is left out. */
 export function runningFacts(
   report: ClusterReport,
@@ -29,6 +33,14 @@ export function runningFacts(
   const served = Object.entries(report.applications).flatMap(([name, { nodes }]) =>
     nodes.length > 0 ? name : [],
   )
+  const drained = Object.entries(report.applications).flatMap(([name, row]) =>
+    !isSchedule(name) && isDrained(row, report) ? name : [],
+  )
+  const applications = [
+    named(served.filter((name) => !isSchedule(name) && !drained.includes(name))),
+    drained.length > 0 &&
+      `${named(drained)} ${drained.length === 1 ? 'has' : 'have'} only draining nodes, which start no jobs`,
+  ].filter(Boolean)
   const schedules = served.filter(isSchedule).map((name) => name.slice(schedulePrefix.length))
   const stored = jobs?.hasStoredSchedules ? 'stored schedules in the database' : ''
   const locks = sum(
@@ -52,9 +64,7 @@ export function runningFacts(
       term: 'Applications',
       href: '#applications',
       // An app that uses only topics, schedules or locks lacks nothing.
-      text:
-        named(served.filter((name) => !isSchedule(name))) ||
-        (features.length === 0 ? 'none yet' : ''),
+      text: applications.join('; ') || (features.length === 0 ? 'none yet' : ''),
     },
     ...features,
     {

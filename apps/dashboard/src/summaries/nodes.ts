@@ -26,7 +26,7 @@ export function nodesSummary(report: Pick<ClusterReport, 'nodes'>): string {
       ? capital([`${numeral(alive)} alive`, ...others].join(', '))
       : alive === 1
         ? 'One node is alive'
-        : `All ${alive} are alive`
+        : `${alive === 2 ? 'Both' : `All ${alive}`} are alive`
   const busiest = busiestOf(presentOf(members))
   if (busiest === undefined) return `${states}.`
   const busy = text(share(busyOf(busiest)))

@@ -14,7 +14,7 @@ export function waitCauses(jobs: ApplicationJobs, { paused, outsiders }: JobOver
   const { application, counts, workers, goneNodes, limits = [] } = jobs
   const { group = 0, orderingKey = 0 } = jobs.heldBy ?? {}
   const pauses = paused?.filter((one) => one.application === application) ?? []
-  const methods = pauses.flatMap(({ method }) => method ?? [])
+  const methods = pauses.flatMap(({ method }) => (method ? `${application}/${method}` : []))
   const isPaused = methods.length < pauses.length
   const others = (counts?.waiting ?? 0) - group - orderingKey
   const ofAll = present(
@@ -26,7 +26,9 @@ export function waitCauses(jobs: ApplicationJobs, { paused, outsiders }: JobOver
   // The counts do not say how many jobs these two hold back, or even that a paused method has any.
   const ofSome = present(
     goneNodes && `Some are addressed to ${list(goneNodes)}, which the cluster no longer has.`,
-    !isPaused && methods.length > 0 && `Any jobs of ${list(methods)} are paused.`,
+    !isPaused &&
+      methods.length > 0 &&
+      `${list(methods)} ${methods.length === 1 ? 'is' : 'are'} paused.`,
   )
   const held = present(
     group > 0 &&

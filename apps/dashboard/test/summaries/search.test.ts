@@ -16,3 +16,11 @@ it.each([
     )
   },
 )
+
+it.each([
+  [30, 'Showing only the first 30 jobs for "acme".'],
+  [0, 'The search stopped before it found a job for "acme".'],
+])('does not present the %i jobs of a search that stopped early as all', (jobs, text) => {
+  const summary = searchSummary('acme', { jobs, methods: 0, hasMore: true })
+  expect(summary.replaceAll('\u00a0', ' ')).toBe(text)
+})

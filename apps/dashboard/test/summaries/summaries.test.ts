@@ -151,6 +151,17 @@ describe('the summary of', () => {
     ])
   })
 
+  it('a cluster lists an application apart if all its nodes are draining', () => {
+    const on = (node: string) => ({ ...well.applications.catalog, nodes: [node] })
+    const applications = { mail: on('shop-1'), orders: on('shop-2') }
+    const report = { ...well, applications } as typeof well
+    expect(applicationsSummary(report)).toBe('Both are running.')
+    const nodes = { ...well.nodes, 'shop-1': { ...well.nodes['shop-1'], state: 'draining' } }
+    expect(runningFacts({ ...report, nodes } as typeof well, null)[0]?.text).toBe(
+      'orders; mail has only draining nodes, which start no jobs',
+    )
+  })
+
   it('a cluster counts schedules apart from applications and locks', () => {
     const row = { ...(well.applications.payments as ApplicationRow), nodes: ['shop-1'] }
     const overview = (applications: typeof well.applications, locksHeld: number): string[] => {

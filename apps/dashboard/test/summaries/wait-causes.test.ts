@@ -42,7 +42,7 @@ it.each<[string, Partial<ApplicationJobs>, Partial<JobOverview>?]>([
     { paused: [{ application: 'mail' }] },
   ],
   [
-    'Any jobs of digest are paused. No other cause is known.',
+    'mail/digest is paused. No other cause is known.',
     {},
     { paused: [{ application: 'mail', method: 'digest' }, { application: 'photos' }] },
   ],

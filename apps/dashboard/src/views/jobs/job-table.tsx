@@ -5,6 +5,7 @@ import { moment } from '../../format/times.ts'
 import type { JobFilter, Tab } from '../../live/job-filter.ts'
 import type { Job } from '../../live/jobs.ts'
 import { Amount } from '../../parts/amount.tsx'
+import { Name } from '../../parts/node-name.tsx'
 import { durationOf, isInterrupted, queueName, stateName } from '../../summaries/jobs.ts'
 import type { ViewProps } from '../view.tsx'
 import { JobLink } from './job-link.tsx'
@@ -109,7 +110,11 @@ function State({ job, nodes }: { job: Job; nodes: ClusterReport['nodes'] }) {
       <span class={isInterrupted(job, nodes) ? 'failed' : colours[state]}>
         {stateName(job, nodes)}
       </span>{' '}
-      {state === 'running' && worker !== undefined && <small>on {worker} </small>}
+      {state === 'running' && worker !== undefined && (
+        <small>
+          on <Name name={worker} />{' '}
+        </small>
+      )}
       {(attempts > 1 || failures.length > 0) && (
         <small class="nowrap">
           attempt {attempts}

@@ -64,7 +64,12 @@ export function SearchResults({ text, methods, view }: SearchResultsProps) {
       summary={
         polled.data === null
           ? pending
-          : searchSummary(name, { jobs: jobs.length, methods: queues.length, missingScope })
+          : searchSummary(name, {
+              jobs: jobs.length,
+              methods: queues.length,
+              hasMore,
+              missingScope,
+            })
       }
       note={
         <p>
@@ -82,7 +87,7 @@ export function SearchResults({ text, methods, view }: SearchResultsProps) {
             </a>
           ))}
           {more}
-          {hasMore && <span class="soft">There may be more than this search shows.</span>}
+          {hasMore && <span class="soft">Open the full list for the rest.</span>}
         </p>
       )}
       {jobs.length > 0 && <JobTable {...{ jobs, view }} />}
