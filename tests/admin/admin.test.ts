@@ -49,8 +49,10 @@ it('any node serves the state of the whole cluster and can drain another node', 
   const report = (): Promise<Record<string, never>> => json(`${c?.adminUrl}/api/v1/cluster`)
   await vi.waitFor(
     async () => {
-      const { verdict, account, nodes } = await report()
+      const { verdict, account, nodes, links } = await report()
       expect(verdict).toMatchObject({ level: 'well', title: 'All 3 nodes are healthy' })
+      const measured = { rttMs: expect.any(Number) }
+      expect(links).toMatchObject({ a: { b: measured }, b: { a: measured } })
       expect(account).toMatchObject({ accepted: 20, delivered: 20, unknown: 0 })
       expect(nodes).toMatchObject({
         a: { page: a?.adminUrl },

@@ -143,7 +143,8 @@ describe('three nodes', () => {
     await until(() => statusIgnoringLoad(a) === 'ok')
     // Internal applications are hidden from users.
     const messaging = a.health().checks.find(({ name }) => name === 'messaging')
-    expect(messaging?.detail).toBe(`${Object.keys(a.metrics().applications).length} applications`)
+    const count = Object.keys(a.metrics().applications).length
+    expect(messaging?.detail).toMatch(new RegExp(`^${count} contracts? in use$`))
     expect(a.health().checks.map(({ name }) => name)).toEqual([
       'node',
       'membership',

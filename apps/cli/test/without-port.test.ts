@@ -100,7 +100,7 @@ test('the first command shows the load of a node that has recorded none so far',
   // The calls of a node's first five seconds would still count toward its first sample.
   await expect.poll(() => answered, patiently).toBeGreaterThan(600)
   const [head = '', row = ''] = (await client('members')).stdout.split('\n')
-  const rate = Number(row.slice(head.indexOf('REQUESTS/S'), head.indexOf('VERSION')))
+  const rate = Number(row.slice(head.indexOf('REQ SENT/S'), head.indexOf('VERSION')))
   expect(rate).toBeGreaterThan(0)
   expect(rate).toBeLessThan(600)
 })

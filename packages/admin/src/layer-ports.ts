@@ -80,8 +80,9 @@ export interface Links {
   readonly connections: readonly {
     readonly peer: string | null
     readonly kind: string
-    readonly pings: { readonly smoothedRttMs: number | null }
-    readonly stats: Counts<'rttMs' | 'sentPackets' | 'lostPackets'>
+    readonly pings: { readonly smoothedRttMs: number | null; readonly answered: number }
+    readonly rttAgeMs: number | null
+    readonly stats: Counts<'sentPackets' | 'lostPackets'>
   }[]
   readonly breakers: readonly {
     readonly peer: string

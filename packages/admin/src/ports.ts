@@ -95,6 +95,8 @@ export interface NodeEvent {
 
 /** A node that has joined the cluster. */
 export interface AdminNode {
+  /** Refreshes old round-trip times. Called only while someone reads the links. */
+  measureLinks?(): void
   /** All known members, this node first. */
   members(): readonly AdminMember[]
   figures(): NodeStats

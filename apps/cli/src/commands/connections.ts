@@ -39,8 +39,14 @@ function throughHubs({ hubs }: Connections): readonly DetailRow[] {
   }))
 }
 
+/** An idle connection is rarely pinged, and its first reply may come from a peer that is still starting. */
+function rttNote(answered: number, ageMs: number | null): string {
+  if (answered === 1) return ' (at connect)'
+  return ageMs !== null && ageMs > 70_000 ? ` (${duration(ageMs)} ago)` : ''
+}
+
 function connected({ connections: all }: Connections): readonly DetailRow[] {
-  return all.map(({ peer, kind, state, ageMs, idleMs, pings, stats }) => {
+  return all.map(({ peer, kind, state, ageMs, idleMs, pings, rttAgeMs, stats }) => {
     const { rttMs, sentPackets, lostPackets, bufferedBytes } = stats
     // HTTP/2 connections report no packet counts, because the OS handles TCP packets.
     const lost = sentPackets === 0 ? '' : percent(lostPackets / sentPackets)
@@ -51,7 +57,7 @@ function connected({ connections: all }: Connections): readonly DetailRow[] {
       state === 'active' ? paint('green', state) : state,
       duration(ageMs),
       duration(idleMs),
-      milliseconds(rtt),
+      milliseconds(rtt) + rttNote(pings.answered, rttAgeMs),
       lost,
       bufferedBytes === 0 ? '' : bytes(bufferedBytes),
     ]

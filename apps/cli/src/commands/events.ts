@@ -50,9 +50,13 @@ const colours = { debug: 'dim', info: 'green', warn: 'yellow', error: 'red' } as
 /** With `--json`, prints one line per event, so that a pipe can process them as they arrive. */
 function print(event: ClusterEvent, flags: AdminFlags): void {
   if (flags.json === true) return write(JSON.stringify(withOutsiders(event)))
-  const time = new Date(event.atMs).toLocaleTimeString('en-GB')
+  const last = event.lastAtMs === undefined ? '' : `, last at ${clock(event.lastAtMs)}`
   const name = paint(colours[event.level], event.event.padEnd(20))
   // Every node reports a member's change, so the lines would otherwise look like repeats.
   const observer = event.event.startsWith('member.') ? paint('dim', ` (seen by ${event.by})`) : ''
-  write(`${paint('dim', time)}  ${name}  ${event.text}${observer}`)
+  write(`${paint('dim', clock(event.atMs))}  ${name}  ${event.text}${last}${observer}`)
+}
+
+function clock(atMs: number): string {
+  return new Date(atMs).toLocaleTimeString('en-GB')
 }

@@ -36,7 +36,7 @@ export function members(program: Command): void {
 }
 
 function render(rows: Rows): string {
-  const head = ['NODE', 'STATE', 'SINCE', 'ADDRESS', 'BUSY', 'P99', 'REQUESTS/S', 'VERSION']
+  const head = ['NODE', 'STATE', 'SINCE', 'ADDRESS', 'BUSY', 'P99', 'REQ SENT/S', 'VERSION']
   const hasHubs = Object.values(rows).some(({ isHub }) => isHub)
   return table(
     [...head, 'HOST', 'PID', ...(hasHubs ? ['HUB', 'FORWARDED'] : [])],

@@ -93,7 +93,7 @@ function membersOf({ nodes }: ClusterReport, order: Order): string {
     'BLOCKED',
     'HEAP',
     'MEMORY',
-    'REQUESTS/S',
+    'REQ SENT/S',
     'P99',
     'RUNNING',
     'SINCE',

@@ -48,7 +48,7 @@ function matrixOfNodes(
     if (link.hub !== undefined) return throughHub(`${from} to ${to}: through the hub ${link.hub}`)
     const { rttMs, usualRttMs, lost, problem, kind } = link
     const facts = [
-      rttMs == null ? 'not measured yet' : `${rttMs.toFixed(1)}\u00a0ms`,
+      rttMs == null ? 'not measured recently' : `${rttMs.toFixed(1)}\u00a0ms`,
       usualRttMs == null ? '' : `usually ${usualRttMs.toFixed(1)}\u00a0ms`,
       (lost ?? 0) > 0 ? `${((lost ?? 0) * 100).toFixed(1)}\u00a0% packet loss` : '',
       problem ?? '',

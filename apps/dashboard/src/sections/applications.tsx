@@ -43,7 +43,7 @@ export function Applications({
                 {hasRequests && <th class="number">Requests</th>}
                 <th class={hasRequests ? 'number wide-only' : 'number'}>Jobs and messages</th>
                 {hasRequests && <th class="number">p99</th>}
-                {hasRequests && <th class="number wide-only">Queued</th>}
+                {hasRequests && <th class="number wide-only">Requests queued</th>}
                 <th class="number wide-only">Failed since start</th>
                 {hasRequests && <th class="number wide-only">Error budget used</th>}
               </tr>

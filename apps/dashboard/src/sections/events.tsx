@@ -8,7 +8,7 @@ import { moment, zone } from '../format/times.ts'
 import { Sentence } from '../parts/node-name.tsx'
 import { Section } from '../parts/section.tsx'
 import { StateMark } from '../parts/state-mark.tsx'
-import { eventsSummary } from '../summaries/events.ts'
+import { eventsSummary, eventWords } from '../summaries/events.ts'
 
 const rowsAtOnce = 20
 /** A gap between two events gets its own row if it is longer than this. */
@@ -85,7 +85,7 @@ function EventRow({ entry, names, nowMs, afterMs, silenceMs }: EventRowProps) {
         <StateMark state={markOf(entry)} />
         <div>
           <b>
-            <Sentence text={entry.text} names={names} />
+            <Sentence text={eventWords(entry, nowMs)} names={names} />
           </b>
           <small>
             <Sentence text={`reported by ${list(reporters)}`} names={names} />

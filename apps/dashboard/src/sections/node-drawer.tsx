@@ -11,6 +11,7 @@ import { Amount } from '../parts/amount.tsx'
 import { Bar } from '../parts/bar.tsx'
 import { ConfirmedAction } from '../parts/confirmed-action.tsx'
 import { NodeName, Sentence } from '../parts/node-name.tsx'
+import { eventWords } from '../summaries/events.ts'
 import { NodeHubs } from './hubs.tsx'
 
 const eventsMax = 8
@@ -206,11 +207,11 @@ function Past({ name, report, timeline }: Pick<NodeDrawerProps, 'name' | 'report
     <>
       <h3>Recent events</h3>
       <dl class="facts">
-        {own.toReversed().map(({ id, atMs, text: words }) => (
-          <div key={id}>
-            <dt>{moment(atMs, report.atMs)}</dt>
+        {own.toReversed().map((event) => (
+          <div key={event.id}>
+            <dt>{moment(event.atMs, report.atMs)}</dt>
             <dd>
-              <Sentence text={words} names={[name]} />
+              <Sentence text={eventWords(event, report.atMs)} names={[name]} />
             </dd>
           </div>
         ))}

@@ -75,7 +75,7 @@ function NodeTable({ members, report, isStale, hasRequests }: NodeTableProps) {
             <th>Node</th>
             <th class="wide-only">State</th>
             <SortingHead by="busy" title="Busy" {...sort} />
-            {hasRequests && <SortingHead by="requests" title="Requests" {...sort} />}
+            {hasRequests && <SortingHead by="requests" title="Requests sent" {...sort} />}
             {hasRequests && <SortingHead by="p99" title="p99" {...sort} />}
             <SortingHead by="running" title="Running" isWideOnly {...sort} />
             <SortingHead by="memory" title="Message memory" isWideOnly {...sort} />
@@ -224,7 +224,7 @@ function Groups({ members, report, isStale, hasRequests }: NodeTableProps) {
             <th class="wide-only">Nodes</th>
             <th>Busy, per node</th>
             <th class="number">Busiest</th>
-            {hasRequests && <th class="number">Requests</th>}
+            {hasRequests && <th class="number">Requests sent</th>}
             {hasRequests && <th class="number wide-only">Highest p99</th>}
           </tr>
         </thead>

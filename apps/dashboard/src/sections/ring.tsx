@@ -93,7 +93,9 @@ export function NodeRing({ report, isStale, hasRequests }: NodeRingProps) {
           const room = { start: width - x, middle: canWrap ? width / 2 : radius, end: x }[anchor]
           const fits = (line: string): boolean => widthOf(line) <= room
           const parts = fitName(name, fits, canWrap ? 2 : 1)
-          const work = hasRequests ? null : shortWorkOf(name, report, fits)
+          // A worker sends no requests, and a rate of 0 would make it look idle.
+          const isCaller = hasRequests && member.requestsPerS !== 0
+          const work = isCaller ? null : shortWorkOf(name, report, fits)
           // A second line extends away from the ring.
           const top = y < ring.y ? y - (parts.length - 1) * lineHeight : y
           return (
@@ -251,7 +253,7 @@ function labelOf(member: Member, nowMs: number, isShort: boolean, work: string |
   if (work !== null) return work
   return requestsPerS == null
     ? 'no data'
-    : `${rate(requestsPerS)[0]} ${isShort ? 'req' : 'requests'}/s`
+    : `${rate(requestsPerS)[0]} ${isShort ? 'sent' : 'req sent'}/s`
 }
 
 function poorText({ problem, lost, rttMs }: Link): string {

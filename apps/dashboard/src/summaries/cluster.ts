@@ -47,6 +47,9 @@ export function runningFacts(
     present.map(({ locksHeld = 0, scheduleLocksHeld = 0 }) => locksHeld - scheduleLocksHeld),
   )
   const atLeast = present.some(({ locksHeld }) => locksHeld === undefined) ? 'at least ' : ''
+  const scheduleLocks = sum(present.map(({ scheduleLocksHeld }) => scheduleLocksHeld))
+  const share = scheduleLocks === 0 ? '' : `, ${count(scheduleLocks)} of them by schedules`
+  const held = `${atLeast}${count(locks + scheduleLocks)} held${share}`
   const keys = sum(Object.values(report.state).map(({ entries }) => entries))
   const features = [
     { term: 'Jobs', href: '#jobs', text: jobs === null ? '' : describeJobs(jobs) },
@@ -55,7 +58,7 @@ export function runningFacts(
       href: '#schedules',
       text: [named(schedules), stored].filter(Boolean).join(', plus '),
     },
-    { term: 'Locks', href: '#locks', text: locks === 0 ? '' : `${atLeast}${count(locks)} held` },
+    { term: 'Locks', href: '#locks', text: locks === 0 ? '' : held },
     { term: 'Topics', href: '#topics', text: named(Object.keys(report.topics)) },
     { term: 'State', href: '#state', text: keys === 0 ? '' : `${plural(keys, 'key')} in memory` },
   ].filter(({ text }) => text !== '')

@@ -1,9 +1,18 @@
 import type { Failure, TimelineEvent } from '../cluster/timeline.ts'
 import { plural } from '../format/names.ts'
 import { duration, text } from '../format/quantities.ts'
+import { moment } from '../format/times.ts'
 
 /** The window of the summary, matching the history that nodes retain. */
 const recentMs = 900_000
+
+/** An event is listed at its first occurrence, so one that repeated also names its last. */
+export function eventWords(
+  { text: words, lastAtMs }: Pick<TimelineEvent, 'text' | 'lastAtMs'>,
+  nowMs: number,
+): string {
+  return lastAtMs === undefined ? words : `${words}, last at ${moment(lastAtMs, nowMs)}`
+}
 
 /** Summarizes the events: `It took 0.9 s from the moment shop-2 was suspected until it was declared failed.` */
 export function eventsSummary(

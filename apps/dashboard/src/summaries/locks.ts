@@ -3,6 +3,8 @@ import { capital, list, plural } from '../format/names.ts'
 
 export type Lock = LockReport['locks'][number]
 
+const scheduleLock = /^(?:singleton\/nodosum\.schedule|nodosum\.schedule\.run)\//
+
 export function isSingleton({ name }: Lock): boolean {
   return name.startsWith('singleton/')
 }
@@ -53,8 +55,13 @@ export function locksLead(report: LockReport, search: string): { title: string; 
     const text = 'Locks, singletons and schedules need the voters option or a PostgreSQL store.'
     return { title: 'Locks are not set up', text }
   }
-  const leaders = locks.filter(isSingleton).length
-  const share = leaders === 0 ? '' : `This includes ${atLeast}${plural(leaders, 'singleton')}. `
+  const ofSchedules = locks.filter(({ name }) => scheduleLock.test(name))
+  const leaders = locks.filter((lock) => isSingleton(lock) && !ofSchedules.includes(lock)).length
+  const parts = [
+    ...(leaders === 0 ? [] : [plural(leaders, 'singleton')]),
+    ...(ofSchedules.length === 0 ? [] : [`${plural(ofSchedules.length, 'lock')} of schedules`]),
+  ]
+  const share = parts.length === 0 ? '' : `This includes ${atLeast}${list(parts)}. `
   return {
     title: held === 0 ? `No ${noun} is held` : counted,
     text: share + backendSummary(backend),

@@ -37,3 +37,11 @@ it('does not count the singletons of a truncated list as all', () => {
   expect(locksLead({ ...healthy, isTruncated: true }, '').text).toMatch(/^This includes at least 1/)
   expect(locksLead(healthy, '').text).toMatch(/^This includes 1/)
 })
+
+it('does not call the planner of a schedule a singleton', () => {
+  const locks = healthy.locks.map((lock) => ({
+    ...lock,
+    name: lock.name.replace('singleton/', 'singleton/nodosum.schedule/'),
+  }))
+  expect(locksLead({ ...healthy, locks }, '').text).toMatch(/^This includes 1\slock of schedules\./)
+})

@@ -7,7 +7,7 @@ import { failuresIn, timelineOf } from '../../src/cluster/timeline.ts'
 import { accountSummary } from '../../src/summaries/account.ts'
 import { applicationsSummary } from '../../src/summaries/applications.ts'
 import { runningFacts } from '../../src/summaries/cluster.ts'
-import { eventsSummary } from '../../src/summaries/events.ts'
+import { eventsSummary, eventWords } from '../../src/summaries/events.ts'
 import { stuckRuns } from '../../src/summaries/jobs.ts'
 import { linksSummary } from '../../src/summaries/links.ts'
 import { nodesSummary, shortWorkOf, workOf } from '../../src/summaries/nodes.ts'
@@ -183,12 +183,21 @@ describe('the summary of', () => {
     expect(overview({ ...schedules, mail: row }, 3)).toEqual([
       'Applications: mail',
       'Schedules: digest and prune',
-      'Locks: 1 held',
+      'Locks: 3 held, 2 of them by schedules',
       'Version: 2.14.0',
       'runs mail',
       'mail is running.',
     ])
     expect(overview({}, 2)[0]).toBe('Applications: none yet')
+  })
+
+  it('a repeated event says when it last happened', () => {
+    const atMs = new Date(2027, 0, 8, 3, 46, 52).getTime()
+    const nowMs = atMs + 300_000
+    expect(eventWords({ text: 'sync failed' }, nowMs)).toBe('sync failed')
+    expect(eventWords({ text: 'sync failed (15 times)', lastAtMs: atMs + 120_000 }, nowMs)).toBe(
+      'sync failed (15 times), last at 03:48:52',
+    )
   })
 
   it('the tab begins with the state', () => {

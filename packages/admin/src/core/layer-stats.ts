@@ -71,6 +71,9 @@ export function slowestRequests(
     .slice(0, slowestMax)
 }
 
+/** A connection in use is measured about once a minute. */
+const rttAgeMaxMs = 70_000
+
 /** The active connection or hub of each peer, and the dial error of each unreachable peer. */
 export function linkStats(
   { connections, breakers, relayed }: Links,
@@ -80,12 +83,14 @@ export function linkStats(
   const relays = new Map(relayed.map(({ peer, via }) => [peer, via.join()]))
   const sent = new Map(sessions.map(({ peer, traffic }) => [peer, traffic.sentMessages]))
   const links = new Map<string, LinkStats>()
-  for (const { peer, kind, pings, stats } of connections) {
+  for (const { peer, kind, pings, rttAgeMs, stats } of connections) {
     if (peer === null) continue
+    // The first reply may come from a peer that is still starting.
+    const isCurrent = pings.answered > 1 && rttAgeMs !== null && rttAgeMs <= rttAgeMaxMs
     const hasPackets = stats.sentPackets !== 0
     links.set(peer, {
       kind: relays.has(peer) ? `${kind} through ${relays.get(peer)}` : kind,
-      rttMs: pings.smoothedRttMs ?? (stats.rttMs === 0 ? null : stats.rttMs),
+      rttMs: isCurrent ? pings.smoothedRttMs : null,
       sentPackets: hasPackets ? stats.sentPackets : null,
       lostPackets: hasPackets ? stats.lostPackets : null,
       sentMessages: sent.get(peer) ?? 0,

@@ -19,7 +19,7 @@ export interface LinkStats {
   readonly kind: string
   /** The hub through which the session runs, if any. */
   readonly hub?: string | undefined
-  /** Null until the first measurement. */
+  /** Null without a recent measurement. */
   readonly rttMs: number | null
   /** Null if the transport does not expose packet counts. */
   readonly sentPackets: number | null

@@ -52,6 +52,8 @@ export interface AdminNodeDependencies
     readonly drainReport?: { readonly stored: number; readonly stateLost: number } | null
     readonly links: Links
   }
+  /** Refreshes old round-trip times. Called only while someone reads the links. */
+  measureLinks?(): void
   /** The stats of topics. Default: none. */
   topics?(): TopicSnapshots
   /** The stats of state per key. Default: none. */
@@ -80,6 +82,7 @@ export function createAdminNode(node: AdminNodeDependencies): AdminNode {
     members,
     drain,
     undrain: node.undrain,
+    measureLinks: () => node.measureLinks?.(),
     removeMember: node.removeMember,
     canaryCounts: (watch) => messaging.canaryCounts(watch),
     gossipKeys,

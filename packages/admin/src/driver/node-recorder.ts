@@ -219,6 +219,7 @@ export class NodeRecorder {
   /** This node's links, by peer. */
   #linkReports(node: AdminNode): Readonly<Record<string, LinkReport>> {
     const links = Object.entries(this.#readStats(node).links)
+    node.measureLinks?.()
     return Object.fromEntries(links.map(([peer, link]) => [peer, this.#links.reportOf(peer, link)]))
   }
 

@@ -1,5 +1,5 @@
 import type { HealthCheck, HealthProblem, NodosumError } from '@nodosum/kernel'
-import { formatAge, healthCheck, listNames } from '@nodosum/kernel/internal'
+import { formatAge, healthCheck, listNames, schedulePrefix } from '@nodosum/kernel/internal'
 import { failingHandlerTitle } from '@nodosum/messaging/internal'
 import { defaultSlots } from '../job-options.ts'
 import type { OutboxOptions } from '../options.ts'
@@ -114,11 +114,11 @@ export function jobsHealth(
   })
   const paused = queues.flatMap(({ pausedQueues = [] }) => pausedQueues)
   const note = paused.length === 0 ? '' : `. Jobs of ${listNames(paused)} are paused`
-  return healthCheck(
-    'jobs',
-    `${queues.length} ${queues.length === 1 ? 'application' : 'applications'}${note}`,
-    [...others, ...problems],
-  )
+  const count = queues.filter(({ application }) => !application.startsWith(schedulePrefix)).length
+  return healthCheck('jobs', `${count} ${count === 1 ? 'application' : 'applications'}${note}`, [
+    ...others,
+    ...problems,
+  ])
 }
 
 function queueProblem(queue: QueueProgress, context: QueueContext): HealthProblem | null {
@@ -144,7 +144,7 @@ function queueProblem(queue: QueueProgress, context: QueueContext): HealthProble
     const unfinished = waiting + queue.delayed + running + retrying
     return {
       title: failingJobsTitle(application),
-      detail: `the last ${failedInARow} attempts for ${application} failed${isShared ? ' on this node' : ''}, and ${unfinished} ${unfinished === 1 ? 'job is' : 'jobs are'} unfinished${where}`,
+      detail: `the last ${failedInARow} attempts for ${application} failed${isShared ? ' on this node' : ''}, with no success for ${formatAge(queue.failingMs)}, and ${unfinished} ${unfinished === 1 ? 'job is' : 'jobs are'} unfinished${where}`,
       remedy:
         'Find the error with "nodosum jobs list" and fix its cause. The jobs are retried automatically.',
       sinceMs: Math.round(wallMs - queue.failingMs),

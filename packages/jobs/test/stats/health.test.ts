@@ -98,4 +98,13 @@ describe('the text of the jobs check', () => {
     pauses.beginRead()(names)
     expect(textOf({ pausedQueues: pauses.queuesOf('mail') })).toContain(text)
   })
+
+  it('does not count a schedule as an application', () => {
+    const queues = ['mail', 'schedule.sweep'].map((name) => noJobs(name) as QueueProgress)
+    expect(jobsHealth(queues, context, []).detail).toBe('1 application')
+  })
+
+  it('says how long a run of failures has lasted, which dates the problem', () => {
+    expect(textOf({ failedInARow: 15, failingMs: 120_000 })).toMatch(/with no success for 2\s?m/)
+  })
 })

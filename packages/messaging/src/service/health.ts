@@ -1,5 +1,5 @@
 import type { HealthCheck, HealthProblem } from '@nodosum/kernel'
-import { healthCheck, listNames } from '@nodosum/kernel/internal'
+import { healthCheck, listNames, schedulePrefix } from '@nodosum/kernel/internal'
 import { requestProblemTitles } from '../base/problem-titles.ts'
 import type { MemorySnapshot } from '../overload/memory-budget.ts'
 import type { ApplicationSnapshot } from '../policy/application-snapshot.ts'
@@ -69,5 +69,8 @@ export function messagingHealth(
       })
     }
   }
-  return healthCheck('messaging', `${Object.keys(applications).length} applications`, problems)
+  // These include the contracts that the node only calls, or uses for topics.
+  const count = Object.keys(applications).filter((id) => !id.startsWith(schedulePrefix)).length
+  const summary = `${count} ${count === 1 ? 'contract' : 'contracts'} in use`
+  return healthCheck('messaging', summary, problems)
 }

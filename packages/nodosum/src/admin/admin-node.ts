@@ -25,6 +25,10 @@ export function connectAdmin(node: RunningNode, layers: Layers): AdminNode {
         const { tags, cohort } = member
         return cohort === undefined ? member : { ...member, tags: { cohort, ...tags } }
       }),
+    measureLinks: () => {
+      network.pool.measure()
+      relays?.pool.measure()
+    },
     status: () => {
       const { hash: configurationHash, version } = node.configuration
       const direct = network.pool.links()

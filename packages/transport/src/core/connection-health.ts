@@ -19,6 +19,7 @@ export type HealthStatus = 'ok' | 'silent' | 'stuck'
 /** Ping round-trip times in milliseconds; null before the first reply. */
 export interface PingStats {
   readonly lastRttMs: number | null
+  /** Rises gradually, and falls at once. */
   readonly smoothedRttMs: number | null
   readonly minRttMs: number | null
   readonly answered: number
@@ -40,6 +41,7 @@ export class ConnectionHealth {
   /** When a check or a ping last found that data had arrived. */
   heardMs: number
   pingedMs: number = Number.NEGATIVE_INFINITY
+  answeredMs: number | null = null
   pings: PingStats = {
     lastRttMs: null,
     smoothedRttMs: null,
@@ -79,7 +81,8 @@ export class ConnectionHealth {
     const before = smoothedRttMs ?? rttMs
     this.pings = {
       lastRttMs: rttMs,
-      smoothedRttMs: before + (rttMs - before) * smoothing,
+      // Pings are rare, so the slow reply of a peer that was starting would otherwise count for hours.
+      smoothedRttMs: Math.min(rttMs, before + (rttMs - before) * smoothing),
       minRttMs: Math.min(minRttMs ?? rttMs, rttMs),
       answered: answered + 1,
       unanswered,
@@ -87,6 +90,7 @@ export class ConnectionHealth {
     this.isPingOut = false
     this.#wasOwing = false
     this.#receivedBytes = receivedBytes
+    this.answeredMs = nowMs
     this.heardMs = nowMs
   }
 

@@ -299,6 +299,11 @@ export class ConnectionPool {
     }
   }
 
+  /** Refreshes old round-trip times for someone who is looking at them. An idle connection is rarely pinged. */
+  measure(): void {
+    for (const pooled of this.#connections.values()) pooled.measure()
+  }
+
   /**
    * Closes the connections to peers that are no longer allowed.
    *

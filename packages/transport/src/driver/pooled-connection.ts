@@ -18,6 +18,8 @@ import type { ConnectionUse } from '../ports.ts'
  */
 export type PooledState = 'waiting' | 'open' | 'active' | 'retiring' | 'replacing' | 'closing'
 
+const remeasureMs = 10_000
+
 /** The state of one pooled connection. */
 export interface PooledConnectionSnapshot {
   /** The peer's id; null until it is known from the certificate or the layer above. */
@@ -34,6 +36,8 @@ export interface PooledConnectionSnapshot {
   /** Whether this end has work in flight on the connection. */
   readonly isBusy: boolean
   readonly pings: PingStats
+  /** Time since the last reply to a ping; null before the first. */
+  readonly rttAgeMs: number | null
   /** The transport's statistics: RTT, loss, bytes and streams. */
   readonly stats: ConnectionStats
   /** Why the connection is being replaced; null when it is not. */
@@ -132,6 +136,13 @@ export class PooledConnection {
     )
   }
 
+  /** Pings unless the round trip is recent. The first one does not count, because the peer may have been starting. */
+  measure(): void {
+    const { isPingOut, pingedMs, pings } = this.health
+    if (this.state !== 'active' || isPingOut) return
+    if (pings.answered < 2 || this.#clock.nowMs() - pingedMs >= remeasureMs) void this.ping()
+  }
+
   readTraffic(): ConnectionTraffic {
     return this.connection.traffic?.() ?? this.connection.stats()
   }
@@ -158,6 +169,7 @@ export class PooledConnection {
       idleMs: use === null ? 0 : nowMs - this.lastUsedMs,
       isBusy: use !== null && !use.isIdle(),
       pings: this.health.pings,
+      rttAgeMs: this.health.answeredMs === null ? null : nowMs - this.health.answeredMs,
       stats: connection.stats(),
       replacement: this.replacement?.reason ?? null,
       credentials: this.credentials,

@@ -25,6 +25,12 @@ it('time in which the process was paused counts for little', () => {
   expect(health.observe(601_000, waiting)).toBe('silent')
 })
 
+it('a slow first reply does not outlast a fast one', () => {
+  const health = new ConnectionHealth(settings, 0)
+  for (const rttMs of [397, 2]) health.answered(0, rttMs, 0)
+  expect(health.pings.smoothedRttMs).toBe(2)
+})
+
 it('round-trip times are smoothed', () => {
   const health = new ConnectionHealth(settings, 0)
   for (const rttMs of [8, 16]) health.answered(0, rttMs, 0)

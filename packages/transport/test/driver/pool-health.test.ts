@@ -87,6 +87,19 @@ describe('an idle connection', () => {
     },
   )
 
+  it('is measured on demand, once for many readers', async () => {
+    const { world, connection } = await idleFor(30_000)
+    const ageMs = () => world.pool.snapshot().connections[0]?.rttAgeMs
+    expect(ageMs()).toBeGreaterThan(20_000)
+    const before = connection.pings
+    for (let reader = 0; reader < 5; reader++) {
+      world.pool.measure()
+      await pass(world, 1_000)
+    }
+    expect(connection.pings).toBe(before + 1)
+    expect(ageMs()).toBeLessThanOrEqual(5_000)
+  })
+
   it('is not pinged for calls that complete', async () => {
     const { world, connection, use } = await idleFor(30_000)
     const before = connection.pings
