@@ -35,7 +35,7 @@ import { after } from 'next/server'
 import { adminHandler, ownerOf } from 'nodosum'
 import { stock } from '../../lib/stock'
 
-export const GET = (request) => adminHandler(clusterNode)(new Request(new URL('/page.js', request.url), request))
+export const GET = (request) => adminHandler(clusterNode, { authorize: () => null })(new Request(new URL('/page.js', request.url), request))
 
 export async function POST() {
   const node = clusterNode
