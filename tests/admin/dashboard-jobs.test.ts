@@ -176,7 +176,7 @@ it("shows that a tenant's scheduled job ran yesterday and how long it took, and 
   await page.locator('#job-list .job > a').click()
   await expect
     .poll(() => page.getByRole('dialog').textContent(), patience)
-    .toMatch(/GroupacmeSchedulenightly acme.*Duration.*albums of acme/)
+    .toMatch(/GroupacmeSchedulenightly acme.*Total duration.*albums of acme/)
   await page.keyboard.press('Escape')
 
   await page.getByRole('combobox', { name: 'Queue' }).selectOption('photos')

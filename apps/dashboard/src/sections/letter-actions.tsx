@@ -216,7 +216,7 @@ function Decision({ what, group, query, onChange }: DecisionProps) {
         name={application}
         verb="Delete"
         title={`Delete ${plural(deleted, 'job')} for ${what}`}
-        text="This cannot be undone. Export the jobs first to keep a copy."
+        text="Only the jobs with this row's error are deleted. This cannot be undone. Export them first to keep a copy."
         done="Deleted."
         act={() => change('Deleted', purgeDeadLetters(query))}
       />

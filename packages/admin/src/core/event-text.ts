@@ -12,7 +12,7 @@ const texts: Readonly<Record<string, ((peer: string) => string) | null>> = {
   'gossip_key.removed': null,
   'gossip_key.used': null,
   'gossip_keys.changed': null,
-  'member.alive': (peer) => `${peer} is responding again`,
+  'member.alive': (peer) => `${peer} responds and accepts work`,
   'member.draining': (peer) => `${peer} is draining`,
   'member.failed': (peer) => `${peer} declared failed`,
   'member.gone': (peer) => `the failed process of ${peer} counts as ended`,

@@ -202,7 +202,7 @@ const events = {
     levels: ['debug'],
     meaning: '`debugLogSampling` left out debug lines of one event.',
   },
-  'member.alive': { levels: ['info'], meaning: 'A member is responding again.' },
+  'member.alive': { levels: ['info'], meaning: 'A member has recovered, or its drain was undone.' },
   'member.draining': { levels: ['info'], meaning: 'A member is draining.' },
   'member.failed': { levels: ['warn'], meaning: 'A member was declared failed.' },
   'member.gone': {

@@ -131,7 +131,7 @@ function Facts({ job, report }: { job: Job; report: ViewProps['report'] }) {
     ...(job.startedMs &&
       job.startedMs !== startedMs && { 'Last run started': moment(job.startedMs, nowMs) }),
     ...(finishedMs && { Finished: moment(finishedMs, nowMs) }),
-    ...(durationMs !== null && { Duration: text(duration(durationMs)) }),
+    ...(durationMs !== null && { 'Total duration': text(duration(durationMs)) }),
     ...(state !== 'dead' &&
       !finishedMs && { Expires: job.expiresMs === null ? 'Never' : moment(job.expiresMs, nowMs) }),
     'Read from': job.node,

@@ -56,7 +56,11 @@ export function JobTable({ jobs, within, selected = [], select, view }: JobTable
           {hasGroups && <th>Group</th>}
           <th>State</th>
           <th class="number">Time</th>
-          {hasDurations && <th class="number">Duration</th>}
+          {hasDurations && (
+            <th class="number" title="From the first start, with all attempts and waits">
+              Total duration
+            </th>
+          )}
         </tr>
       </thead>
       <tbody>

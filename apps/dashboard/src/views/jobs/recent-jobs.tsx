@@ -24,7 +24,9 @@ export function RecentJobs({
             <th>Job</th>
             <th class="number wide-only">Attempts</th>
             <th class="number">Finished</th>
-            <th class="number">Duration</th>
+            <th class="number" title="From the first start, with all attempts and waits">
+              Total duration
+            </th>
           </tr>
         </thead>
         <tbody>
