@@ -48,6 +48,9 @@ export function Queues({
       summary={isStale ? 'The last known counts.' : countsSummary(overview)}
       note={
         <>
+          <p class="small soft">
+            Completed and failed attempts cover only the processes that still run.
+          </p>
           {search}
           <a href={jobsHash({ state: 'unfinished' })}>Browse all jobs</a>
         </>
