@@ -53,7 +53,9 @@ test('failed jobs count as sent and as failures, not as delivered, and are one e
   expect(cluster.nodes[0]?.metrics().applications.shop).toMatchObject({ delivered: 0, inFlight: 0 })
   await expect
     .poll(async () => (await output('events')).match(/shop\/placed.*/g))
-    .toEqual(['shop/placed failed on shop-1: Error (2 times)'])
+    .toEqual([
+      expect.stringMatching(/^shop\/placed failed on shop-1: Error \(2 times\), last at [\d:]{8}$/),
+    ])
 })
 
 test('exports dead letters as JSON lines to a private file', async () => {
