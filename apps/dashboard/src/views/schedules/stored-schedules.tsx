@@ -25,7 +25,7 @@ import { PollProblem, type ViewProps } from '../view.tsx'
 import { TimingForm } from './timing-form.tsx'
 
 const pageSize = '20'
-/** Each read is audited, so the list is read often only while a run is near or under way. */
+/** Each read is audited, so the list is read often only while a job is soon due or running. */
 const intervalsMs = { busy: 3_000, quiet: 30_000 }
 
 const toggles = {
