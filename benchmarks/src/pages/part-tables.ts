@@ -152,17 +152,16 @@ const tables: Readonly<Partial<Record<Part, Table>>> = {
 
 export function partSection(part: Part, report: Report | undefined): string {
   if (report === undefined) return notMeasured
-  const { machine, baseline, cases } = report
+  const { machine, cases } = report
   const counts = cases.map(({ rounds }) => rounds.length)
   const [min, max] = [Math.min(...counts), Math.max(...counts)]
   const rounds =
     max === 1 ? 'One round' : `Medians of ${min < max ? `${min} to ` : ''}${max} rounds`
-  const hasBaseline = cases.some((one) => one.case.startsWith('baseline-'))
   const goals = checkGoals(cases).filter(
     ({ goal, status }) => status === 'missed' || (status === 'met' && goal.isInTable !== true),
   )
   return [
-    `${rounds}, ${runText(machine)}.${hasBaseline ? ` The baseline is commit ${baseline}.` : ''}`,
+    `${rounds}, ${runText(machine)}.`,
     tables[part]?.(cases),
     goals.length > 0 && goalTable(goals),
   ]

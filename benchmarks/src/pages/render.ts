@@ -5,23 +5,31 @@ import { keyedPage, keyedSummary } from '../everyday/keyed-pages.ts'
 import { everydayPage } from '../everyday/pages.ts'
 import { savedRuns } from '../everyday/runs.ts'
 import { jobsSummary } from '../jobs/jobs-page.ts'
-import { parts, savedPart } from '../parts.ts'
+import { type Part, parts, savedPart } from '../parts.ts'
+import type { Report } from '../statistics.ts'
 import { connectionsText, firstScreen, speedSection } from './overview.ts'
 import { linkTable, partSection } from './part-tables.ts'
 
 const root = join(import.meta.dirname, '../../..')
 
-/** The text that each page must have, by its absolute path. */
+function shownPart(part: Part): Report | undefined {
+  const report = savedPart(part)
+  const cases = report?.cases.filter((one) => !one.case.startsWith('baseline-')) ?? []
+  return report && { ...report, cases }
+}
+
+/** The text that each page must have, by its absolute path. Pages omit the baseline, which serves only `--judge`. */
 export function renderedPages(): Map<string, string> {
-  const saved = { runs: savedRuns(), part: savedPart }
-  const casesOf = (...names: typeof parts) => names.flatMap((part) => savedPart(part)?.cases ?? [])
+  const runs = savedRuns().filter(({ subject }) => subject !== 'baseline')
+  const saved = { runs, part: shownPart }
+  const casesOf = (...names: typeof parts) => names.flatMap((part) => shownPart(part)?.cases ?? [])
   const pages = new Map([
     filled('README.md', { speed: speedSection(saved) }),
     filled('benchmarks/README.md', { overview: firstScreen(saved) }),
     filled('benchmarks/RESULTS.md', {
       everyday: everydayPage(saved.runs),
       keyed: keyedPage(saved.runs),
-      ...Object.fromEntries(parts.map((part) => [part, partSection(part, savedPart(part))])),
+      ...Object.fromEntries(parts.map((part) => [part, partSection(part, shownPart(part))])),
     }),
     filled('docs/start/comparison.md', {
       keyed: keyedSummary(saved.runs),
