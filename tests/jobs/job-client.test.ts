@@ -12,6 +12,12 @@ const postgres = onePostgres()
 const secret = Buffer.alloc(32, 7)
 const payloadKeys = { current: () => ({ id: 'k', secret }), byId: () => secret }
 
+/** Does to the database what a server without keys does. */
+async function startAndStopServer(schema: string, cluster: string): Promise<void> {
+  const { pool } = await postgres()
+  await (await postgresStore(pool, { schema }).open({ cluster, hasPayloadKeys: false })).close()
+}
+
 it('a client with only the database uses jobs, and all that they store is encrypted', async () => {
   const { pool } = await postgres()
   const { web, schema, started } = await reportCluster({
@@ -80,13 +86,10 @@ it('a client without the keys stores nothing while the servers encrypt, even if 
   const stored = `SELECT FROM ${schema}.messages UNION ALL SELECT FROM ${schema}.schedules`
   expect((await pool.query(stored)).rowCount).toBe(0)
 
+  await startAndStopServer(schema, 'other')
   await clientOf(single, 'other').enqueue(reports.mail, 'public', later)
-  const server = await postgresStore(pool, { schema }).open({
-    cluster: web.cluster,
-    hasPayloadKeys: false,
-  })
-  await server.close()
-  await vi.waitFor(() => producer.enqueue(reports.mail, 'public', later), { timeout: 10_000 })
+  await startAndStopServer(schema, web.cluster)
+  await producer.enqueue(reports.mail, 'public', later)
 })
 
 it('a method that keeps nothing leaves no row, and a client can name a worker', async () => {
@@ -116,6 +119,7 @@ it('a method that keeps nothing leaves no row, and a client can name a worker', 
 
 it('schedules and own ids move to another cluster with its jobs', async () => {
   const [{ web, schema }, { pool }] = [await reportCluster({ store: postgres }), await postgres()]
+  await startAndStopServer(schema, 'blue')
   const blue = createJobClient({ cluster: 'blue', store: postgresStore(pool, { schema }) })
   await blue.enqueue(reports.export, 'a', { id: 'a' })
   await blue.jobs.setSchedule(reports.mail, 'a', { id: 'a', cron: '0 0 1 7 *' })

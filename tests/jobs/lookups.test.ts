@@ -1,7 +1,6 @@
 // @module-tag ci
 
 import { getEventListeners } from 'node:events'
-import { silentLogger } from '@nodosum/kernel'
 import { createJobClient } from 'nodosum'
 import { createTestCluster } from 'nodosum/testing'
 import { expect, it } from 'vitest'
@@ -146,22 +145,4 @@ it.each([
   await cluster.run(node.jobs.stop(String(first?.id)))
   await cluster.advance(3_000)
   expect(isNamed()).toBe(false)
-})
-
-it('a client is warned if the database lists only nodes of other clusters', async () => {
-  const [{ schema }, { pool }] = [
-    await reportCluster({ store: postgres, nodes: ['web'] }),
-    await postgres(),
-  ]
-  await pool.query(
-    `INSERT INTO ${schema}.nodes VALUES ('shop', 'boot', 'shop-1', '', 1, NULL, '', true)`,
-  )
-  const warnings: unknown[] = []
-  const logger = { ...silentLogger, warn: (_: unknown, text?: string) => void warnings.push(text) }
-  for (const cluster of ['shop', 'shpo'])
-    await createJobClient({ cluster, logger, store: postgresStore(pool, { schema }) }).enqueue(
-      reports.mail,
-      'a',
-    )
-  expect(warnings).toEqual([expect.stringContaining('none of the cluster shpo')])
 })

@@ -155,6 +155,8 @@ it('finds an unrecorded outcome in the kept job, also in the cluster to which it
 it('a transaction that has cancelled a run does not hold up the next one', async () => {
   const { pool } = await postgres()
   const store = postgresStore(pool, { schema: (await start({ store: postgres })).schema })
+  // A server of this cluster has started once, and none runs now.
+  await (await store.open({ cluster: 'idle', hasPayloadKeys: false })).close()
   const { jobs } = createJobClient({ cluster: 'idle', store })
   await jobs.setSchedule(reports.mail, 'a', rarely)
   const first = String(await jobs.runSchedule(reports.mail, id))

@@ -809,16 +809,17 @@ SET LOCAL lock_timeout = '100ms';
     END IF;
     IF EXISTS (SELECT FROM nodosum.migrations WHERE number = 11) THEN EXIT migration; END IF;
   END IF;
-  -- The clusters whose servers have payloadKeys. A role that may only insert jobs must see them too.
-  IF to_regclass('nodosum.encrypted_clusters') IS NULL THEN
-    CREATE TABLE nodosum.encrypted_clusters (encrypted_cluster text COLLATE "C" PRIMARY KEY);
-    GRANT SELECT ON nodosum.encrypted_clusters TO PUBLIC;
+  -- The clusters whose servers have used these tables, and whether they have payloadKeys.
+  -- A role that may only insert jobs must see them too.
+  IF to_regclass('nodosum.known_clusters') IS NULL THEN
+    CREATE TABLE nodosum.known_clusters (known_cluster text COLLATE "C" PRIMARY KEY, is_encrypted boolean NOT NULL);
+    GRANT SELECT ON nodosum.known_clusters TO PUBLIC;
     FOR writer IN SELECT grantee::regrole FROM pg_class, aclexplode(coalesce(relacl, acldefault('r', relowner)))
         WHERE oid = to_regclass('nodosum.messages') AND privilege_type = 'DELETE' AND grantee <> 0 LOOP
-      EXECUTE format('GRANT INSERT, DELETE ON nodosum.encrypted_clusters TO %s', writer);
+      EXECUTE format('GRANT INSERT, UPDATE, DELETE ON nodosum.known_clusters TO %s', writer);
     END LOOP;
   END IF;
-  INSERT INTO nodosum.migrations (number, name) VALUES (1, 'tables'), (11, 'encryption') ON CONFLICT DO NOTHING;
+  INSERT INTO nodosum.migrations (number, name) VALUES (1, 'tables'), (11, 'clusters') ON CONFLICT DO NOTHING;
   EXIT migration;
 EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
   IF clock_timestamp() > statement_timestamp() + interval '10 s' THEN RAISE; END IF;

@@ -320,13 +320,14 @@ function groups(isOnline: boolean): Migration {
   return { ...recordedMigration(10, 'groups', statements), isRequired: false }
 }
 
-const encryptionTable = `  -- The clusters whose servers have payloadKeys. A role that may only insert jobs must see them too.
-  IF to_regclass('nodosum.encrypted_clusters') IS NULL THEN
-    CREATE TABLE nodosum.encrypted_clusters (encrypted_cluster text COLLATE "C" PRIMARY KEY);
-    GRANT SELECT ON nodosum.encrypted_clusters TO PUBLIC;
+const clustersTable = `  -- The clusters whose servers have used these tables, and whether they have payloadKeys.
+  -- A role that may only insert jobs must see them too.
+  IF to_regclass('nodosum.known_clusters') IS NULL THEN
+    CREATE TABLE nodosum.known_clusters (known_cluster text COLLATE "C" PRIMARY KEY, is_encrypted boolean NOT NULL);
+    GRANT SELECT ON nodosum.known_clusters TO PUBLIC;
     FOR writer IN SELECT grantee::regrole FROM pg_class, aclexplode(coalesce(relacl, acldefault('r', relowner)))
         WHERE oid = to_regclass('nodosum.messages') AND privilege_type = 'DELETE' AND grantee <> 0 LOOP
-      EXECUTE format('GRANT INSERT, DELETE ON nodosum.encrypted_clusters TO %s', writer);
+      EXECUTE format('GRANT INSERT, UPDATE, DELETE ON nodosum.known_clusters TO %s', writer);
     END LOOP;
   END IF;`
 
@@ -367,7 +368,7 @@ export const migrations: readonly Migration[] = [
   { ...history(false), onlineSql: history(true).sql },
   { ...turns(false), onlineSql: turns(true).sql },
   { ...groups(false), onlineSql: groups(true).sql },
-  { ...recordedMigration(11, 'encryption', encryptionTable), isRequired: false },
+  { ...recordedMigration(11, 'clusters', clustersTable), isRequired: false },
   { ...pages(false), onlineSql: pages(true).sql },
 ]
 

@@ -14,7 +14,7 @@ import { deadLetterOf, jobOf, recordOf } from '../message-rows.ts'
 import { recordRows } from '../record-rows.ts'
 import { WriteBatcher } from '../write-batcher.ts'
 import { BoundTransaction } from './bound-transaction.ts'
-import type { EncryptionMark } from './encryption-mark.ts'
+import type { ClientCheck } from './known-cluster.ts'
 import { LockAwareBatcher } from './lock-aware-batcher.ts'
 import type { PostgresConnection } from './postgres-connection.ts'
 import type { JobSql } from './postgres-job-sql.ts'
@@ -47,8 +47,8 @@ interface SharedJobsDependencies {
   readonly cluster: string
   readonly queues: PostgresQueues
   readonly records: PostgresRecords
+  readonly clientCheck: ClientCheck | null
   /** Returns a copy that the database's encoding can hold. */
-  readonly encryptionMark: EncryptionMark | null
   storable(message: MessageToStore): MessageToStore
   /** Runs an insert within the limit on pending ones. */
   limited<Result>(insert: () => Promise<Result>): Promise<Result>
@@ -82,20 +82,28 @@ export class PostgresSharedJobs implements SharedJobs {
     transaction?: DatabaseClient,
   ): Promise<Appended> {
     const insert = { ...unique, message: this.#store.storable(message) }
+    const admitted = this.#store.clientCheck?.admit(transaction)
+    return admitted
+      ? admitted.then(() => this.#appendUnique(insert, transaction))
+      : this.#appendUnique(insert, transaction)
+  }
+
+  #appendUnique(insert: Insert, transaction?: DatabaseClient): Promise<Appended> {
+    const { key, message } = insert
     if (transaction instanceof BoundTransaction)
-      return transaction.batch(this.#insertIn, insert, message.payload.length, unique.key)
+      return transaction.batch(this.#insertIn, insert, message.payload.length, key)
     const alone = async (): Promise<Appended> =>
       (await this.#insert([insert], true, transaction))[0] as Appended
     const batched = (): Promise<Appended> =>
       this.#inserts.add(insert, message.payload.length, () => this.#waitInLine(insert))
     return this.#store.limited(async () => {
       if (transaction !== undefined) return await alone()
-      const own = this.#lastInserts.get(unique.key)?.then(batched, batched) ?? batched()
-      this.#lastInserts.set(unique.key, own)
+      const own = this.#lastInserts.get(key)?.then(batched, batched) ?? batched()
+      this.#lastInserts.set(key, own)
       try {
         return await own
       } finally {
-        if (this.#lastInserts.get(unique.key) === own) this.#lastInserts.delete(unique.key)
+        if (this.#lastInserts.get(key) === own) this.#lastInserts.delete(key)
       }
     })
   }
@@ -190,7 +198,8 @@ export class PostgresSharedJobs implements SharedJobs {
   async setSchedule(
     ...[row, nowMs, transaction]: Parameters<SharedJobs['setSchedule']>
   ): Promise<void> {
-    this.#store.encryptionMark?.refusePlaintext()
+    const admitted = this.#store.clientCheck?.admit(transaction)
+    if (admitted) await admitted
     const values = [row.key, row.timing, row.value, row.tickMs, row.revision, nowMs]
     await this.#run('setSchedule', [this.#store.cluster, ...values], transaction)
   }
@@ -245,7 +254,8 @@ export class PostgresSharedJobs implements SharedJobs {
   }
 
   async startRun(key: string, job: MessageToStore): Promise<boolean> {
-    const { cluster, storable } = this.#store
+    const { cluster, storable, clientCheck } = this.#store
+    await clientCheck?.admit()
     return (
       (await this.#run('startRun', [cluster, ...insertValues([storable(job)]), key])).length > 0
     )

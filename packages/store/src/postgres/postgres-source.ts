@@ -10,9 +10,8 @@ import {
 import { type CallOptions, callDuration, checkCallOptions } from '@nodosum/kernel/options/internal'
 import { BoundTransaction } from './bound-transaction.ts'
 import { adaptToClient } from './client-probe.ts'
-import { checkClusterName } from './cluster-name-check.ts'
 import { deadCountedAlways } from './dead-counts.ts'
-import { EncryptionMark } from './encryption-mark.ts'
+import { ClientCheck, recordCluster } from './known-cluster.ts'
 import { finishMigrations, lacksIndex } from './late-migrations.ts'
 import { describeObject, type ObjectName } from './name-conflicts.ts'
 import { PostgresConnection } from './postgres-connection.ts'
@@ -131,22 +130,21 @@ export function postgresStore(
         await prepareClient(reader, scope?.logger)
         connection.isInTextMode = reader.isInTextMode
         const found = await prepareSchema(client, reader, schema, { ...scope, migrates })
-        const mark = new EncryptionMark(connection, schema, cluster)
-        const isKeylessClient = scope?.isClient === true && scope.hasPayloadKeys === false
-        if (isKeylessClient) await mark.read(reader)
-        else if (scope?.hasPayloadKeys !== undefined && !scope.isClient)
-          await mark.write(scope.hasPayloadKeys, scope.logger)
+        const hasKeys = scope?.hasPayloadKeys
+        let clientCheck: ClientCheck | null = null
+        if (hasKeys !== undefined) {
+          const own = { schema, cluster, hasKeys }
+          if (scope?.isClient) clientCheck = await ClientCheck.open(connection, reader, own)
+          else await recordCluster(connection, own, scope?.logger)
+        }
         const store = new PostgresStore(connection, {
-          encryptionMark: isKeylessClient ? mark : null,
+          clientCheck,
           schema,
           cluster,
           handledKeptMs,
           jobLeaseMs,
           ...found,
         })
-        // A failed statement would abort the caller's transaction.
-        if (scope?.isClient && scope.logger && !scope.transaction)
-          await checkClusterName(connection, schema, cluster, scope.logger)
         // A start must not wait for a scan of all dead letters. The node counts the rest in the background.
         if (scope?.skipsCount !== true) await store.count(deadCountedAlways)
         return store

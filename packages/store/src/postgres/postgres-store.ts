@@ -18,8 +18,8 @@ import { postgresHintValues } from '../list-hint.ts'
 import { deadLetterOf, filterValues, jobOf, messageOf } from '../message-rows.ts'
 import { WriteBatcher } from '../write-batcher.ts'
 import { BoundTransaction } from './bound-transaction.ts'
-import type { EncryptionMark } from './encryption-mark.ts'
 import { keySql } from './key-sql.ts'
+import type { ClientCheck } from './known-cluster.ts'
 import { LockAwareBatcher } from './lock-aware-batcher.ts'
 import { PostgresAcks } from './postgres-acks.ts'
 import { isBadData, type PostgresConnection, patientWaitFactor } from './postgres-connection.ts'
@@ -62,8 +62,8 @@ export interface StoreSettings {
   readonly recordsObstacle: string | undefined
   readonly watch: SchemaWatch | null
   readonly isUtf8: boolean
-  /** Null unless this is a client without payload keys. */
-  readonly encryptionMark: EncryptionMark | null
+  /** Null unless this is a client. */
+  readonly clientCheck: ClientCheck | null
 }
 
 /** One job, or the jobs of an event, which a batch never splits. */
@@ -89,7 +89,7 @@ export class PostgresStore implements MessageStore {
   readonly #watch: SchemaWatch | null
   #outdated: NodosumError | null
   readonly #isUtf8: boolean
-  readonly #encryptionMark: EncryptionMark | null
+  readonly #clientCheck: ClientCheck | null
   readonly #groupRows: PostgresGroupRows | undefined
   readonly #acks: PostgresAcks
   readonly #inserts: WriteBatcher<Insert, number | number[]> | undefined
@@ -115,7 +115,7 @@ export class PostgresStore implements MessageStore {
       outdated,
       watch,
       isUtf8,
-      encryptionMark,
+      clientCheck,
       features,
       recordsObstacle,
     }: StoreSettings,
@@ -127,7 +127,7 @@ export class PostgresStore implements MessageStore {
     this.#outdated = outdated
     this.#watch = watch
     this.#isUtf8 = isUtf8
-    this.#encryptionMark = encryptionMark
+    this.#clientCheck = clientCheck
     this.#sql = storeSql(schema, sharedId === null ? null : cluster, features.hasRecords)
     if (sharedId !== null)
       this.#groupRows = new PostgresGroupRows(connection, { schema, cluster, features, isUtf8 })
@@ -188,7 +188,7 @@ export class PostgresStore implements MessageStore {
       get sql() {
         return sql
       },
-      encryptionMark,
+      clientCheck,
       storable: (message) => this.#storable(message),
       limited: (insert) => this.#limited(insert),
     })
@@ -204,6 +204,8 @@ export class PostgresStore implements MessageStore {
   async append(message: MessageToStore, transaction?: DatabaseClient): Promise<number> {
     if (transaction !== undefined) checkClient('send(…, { transaction })', transaction)
     const copy = this.#storable(message)
+    const admitted = this.#clientCheck?.admit(transaction)
+    if (admitted) await admitted
     const position = await this.#write(copy, copy.payload.length, transaction)
     this.#stats.pending += 1
     return position as number
@@ -216,6 +218,8 @@ export class PostgresStore implements MessageStore {
     if (transaction !== undefined) checkClient('emit(…, { transaction })', transaction)
     const copies = messages.map((message) => this.#storable(message))
     const bytes = copies.reduce((sum, { payload }) => sum + payload.length, 0)
+    const admitted = this.#clientCheck?.admit(transaction)
+    if (admitted) await admitted
     const positions = await this.#write(copies, bytes, transaction)
     this.#stats.pending += copies.length
     return positions as number[]
@@ -242,7 +246,6 @@ export class PostgresStore implements MessageStore {
     insertItems(this.queues as PostgresQueues, items, { client: withOptionalRows(client) })
 
   #storable(message: MessageToStore): MessageToStore {
-    this.#encryptionMark?.refusePlaintext()
     const copy = { ...message, payload: Buffer.from(message.payload) }
     if (!this.#isUtf8 && copy.envelope.startsWith('{')) copy.envelope = asciiJson(copy.envelope)
     return copy

@@ -1,0 +1,142 @@
+// @module-tag ci
+
+import { contract, createJobClient, event, generateSecret, job } from 'nodosum'
+import pg from 'pg'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { z } from 'zod'
+import { createPostgresTables, postgresStore } from '../../packages/store/src/index.ts'
+import { onePostgres } from '../../tools/test-support/src/postgres-server.ts'
+import { startNode } from '../support/start-nodes.ts'
+import { coded, inTransaction } from './report-cluster.ts'
+
+const postgres = onePostgres()
+
+const placed = event('placed', { payload: z.string() })
+const mail = contract('mail', { send: job({ on: placed }) })
+const secret = generateSecret()
+const unknown = (cluster: string, known: string) => ({
+  ...coded('CONFIG_INVALID'),
+  message: expect.stringMatching(`the cluster ${cluster} .* only ${known}:`),
+})
+
+let schemas = 0
+
+/** `producer` has one connection, and a role that may only insert jobs. */
+async function database() {
+  const { pool, config } = await postgres()
+  const schema = `names_${++schemas}`
+  await createPostgresTables(pool, { schema })
+  await pool.query(`CREATE ROLE ${schema}; GRANT USAGE ON SCHEMA ${schema} TO ${schema};
+    GRANT INSERT, SELECT (position) ON ${schema}.messages TO ${schema}`)
+  const producer = new pg.Pool({ ...config, max: 1, options: `-c role=${schema}` })
+  onTestFinished(() => producer.end())
+  const ran: string[] = []
+  const optionsOf = (cluster: string, own: pg.Pool) => ({
+    cluster,
+    store: postgresStore(own, { schema }),
+    subscribers: [mail],
+  })
+  return {
+    ...{ pool, producer, ran },
+    clientOf: (cluster: string, own = pool) => createJobClient(optionsOf(cluster, own)),
+    start: (cluster: string, client = false) =>
+      startNode({
+        ...{ ...optionsOf(cluster, pool), secret, client },
+        listen: { host: '127.0.0.1', port: 0 },
+        applications: [mail.implement({ send: (text) => void ran.push(`${cluster} ${text}`) })],
+      }),
+    stored: async () =>
+      (await pool.query(`SELECT FROM ${schema}.messages UNION ALL SELECT FROM ${schema}.schedules`))
+        .rowCount,
+    /** A node of the last release writes nothing but this row. */
+    listOldNode: (cluster: string) =>
+      pool.query(`INSERT INTO ${schema}.nodes VALUES ($1, 'boot', 'old', '', 1, NULL, '', true)`, [
+        cluster,
+      ]),
+  }
+}
+
+it('a client with a mistyped cluster stores nothing, also while no server runs', async () => {
+  const { producer, clientOf, start, stored } = await database()
+  for (const cluster of ['shop', 'blog']) await (await start(cluster)).close()
+  const refused = (call: Promise<unknown>) =>
+    expect(call).rejects.toMatchObject(unknown('shpo', 'blog.* shop'))
+  await using node = await start('shpo', true)
+  for (const client of [clientOf('shpo'), node]) {
+    await refused(client.enqueue(mail.send, 'a'))
+    await refused(client.enqueue(mail.send, 'a', { id: 'a' }))
+    await refused(client.enqueueMany(mail.send, ['a', 'b']))
+    await refused(client.emit(placed, 'a'))
+  }
+  await refused(clientOf('shpo').jobs.setSchedule(mail.send, 'a', { id: 'a', everyMs: 60_000 }))
+  await refused(clientOf('shpo', producer).enqueue(mail.send, 'a'))
+  await inTransaction(producer, async (transaction) => {
+    await refused(clientOf('shpo', producer).enqueue(mail.send, 'a', { transaction }))
+    await transaction.query('SELECT 1')
+  })
+  expect(await stored()).toBe(0)
+})
+
+it('clients work before the first server, beside another cluster, and while no server runs', async () => {
+  const { producer, clientOf, start, ran } = await database()
+  await clientOf('shop', producer).enqueue(mail.send, 'early')
+  await using _shop = await start('shop')
+  await (await start('blog')).close()
+  await inTransaction(producer, (transaction) =>
+    clientOf('blog', producer).enqueue(mail.send, 'asleep', { transaction }),
+  )
+  await using _blog = await start('blog')
+  await expect.poll(() => ran.toSorted()).toEqual(['blog asleep', 'shop early'])
+})
+
+it('the first call of a refused client succeeds once a server of its cluster has started', async () => {
+  const { producer, clientOf, start, ran } = await database()
+  await (await start('shop')).close()
+  const [plain, own, outbox] = [clientOf('blog'), clientOf('blog'), clientOf('blog', producer)]
+  const calls = [
+    () => plain.enqueue(mail.send, 'plain'),
+    () => own.enqueue(mail.send, 'own', { id: 'own' }),
+    () => inTransaction(producer, (transaction) => outbox.emit(placed, 'outbox', { transaction })),
+  ]
+  for (const call of calls) await expect(call()).rejects.toMatchObject(unknown('blog', 'shop'))
+  await using _blog = await start('blog')
+  for (const call of calls) await call()
+  await expect.poll(() => ran.toSorted()).toEqual(['blog outbox', 'blog own', 'blog plain'])
+})
+
+it('a mistyped client that began before the first server is refused later', async () => {
+  const { clientOf, start } = await database()
+  const { enqueue } = clientOf('shpo')
+  await enqueue(mail.send, 'a')
+  await (await start('shop')).close()
+  const now = performance.now.bind(performance)
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + 60_000)
+  onTestFinished(() => clock.mockRestore())
+  await expect
+    .poll(() => enqueue(mail.send, 'a').catch((error: unknown) => error))
+    .toMatchObject(unknown('shpo', 'shop'))
+})
+
+it('clients of clusters whose servers still run the last release are accepted', async () => {
+  const { producer, clientOf, start, listOldNode, stored } = await database()
+  await listOldNode('blog')
+  await clientOf('asleep').enqueue(mail.send, 'a')
+  await (await start('shop')).close()
+  await listOldNode('wiki')
+  await clientOf('blog', producer).enqueue(mail.send, 'a')
+  await clientOf('wiki').enqueue(mail.send, 'a')
+  expect(await stored()).toBe(3)
+})
+
+it('a client of a known cluster does not check it again for each job', async () => {
+  const { producer, clientOf, start } = await database()
+  await (await start('shop')).close()
+  const { enqueue } = clientOf('shop', producer)
+  await enqueue(mail.send, 'a')
+  const query = vi.spyOn(pg.Client.prototype, 'query')
+  onTestFinished(() => query.mockRestore())
+  for (const text of 'abc') await enqueue(mail.send, text)
+  expect(JSON.stringify(query.mock.calls.map(([text]) => text))).toMatch(
+    /^(?!.*known_cluster).*INSERT/,
+  )
+})
