@@ -14,6 +14,7 @@ const hourMs = 3_600_000
 async function duringHandoff(state: 'running' | 'delayed') {
   const directory = scratch()
   const [handler, disk] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+  const written = Promise.withResolvers<void>()
   const runs: string[] = []
   let hasArrived = false
   const fulfil = async (name: string, { postpone }: JobContext<never>): Promise<void> => {
@@ -29,7 +30,7 @@ async function duringHandoff(state: 'running' | 'delayed') {
         store.append = async (...given) => {
           hasArrived = true
           await disk.promise
-          return await append(...given)
+          return await append(...given).finally(written.resolve)
         }
       return store
     },
@@ -62,7 +63,7 @@ async function duringHandoff(state: 'running' | 'delayed') {
     await drained
     return await change
   }
-  return { id, cluster, jobs, runs, handler, finish, stateNow }
+  return { id, cluster, jobs, runs, handler, disk, written, drained, finish, stateNow }
 }
 
 describe('while the handoff of a running job is in flight', () => {
@@ -99,6 +100,25 @@ describe('while the handoff of a delayed job is in flight', () => {
   it('cancel ends it', async () => {
     const { id, jobs, finish } = await duringHandoff('delayed')
     expect(await finish(jobs.cancel(orders.fulfil, id))).toBe(true)
+    expect((await jobs.list()).jobs).toEqual([])
+  })
+})
+
+describe('after the handoff of a delayed job has timed out', () => {
+  it('cancel ends both copies', async () => {
+    const { id, jobs, disk, written, drained } = await duringHandoff('delayed')
+    await drained
+    disk.resolve()
+    await written.promise
+    expect(await jobs.cancel(orders.fulfil, id)).toBe(true)
+    expect((await jobs.list()).jobs).toEqual([])
+  })
+
+  it('cancel also ends the copy that is still being written', async () => {
+    const { id, jobs, written, drained, finish } = await duringHandoff('delayed')
+    await drained
+    expect(await finish(jobs.cancel(orders.fulfil, id))).toBe(true)
+    await written.promise
     expect((await jobs.list()).jobs).toEqual([])
   })
 })

@@ -53,6 +53,8 @@ export class Handoff<Sender> {
   readonly #channel: HandoffChannel<Sender>
   /** Recent handoffs, so that one that is repeated after a timeout is stored once. */
   readonly #accepted = new BoundedMap<string, Promise<void>>(acceptedMax)
+  /** The writes of received jobs that have not ended, by message id. The channel limits its concurrent requests. */
+  readonly #arriving = new Map<string, Promise<void>>()
   /** Receivers to try last, so that one with a hung disk delays only one batch. */
   readonly #timedOut = new BoundedMap<unknown, true>(timedOutMax)
   #chosen = 0
@@ -69,8 +71,14 @@ export class Handoff<Sender> {
       const stored = this.#accepted.get(key) ?? accept(message, sender)
       this.#accepted.setNewest(key, stored)
       stored.catch(() => this.#accepted.delete(key))
-      await stored
+      this.#arriving.set(message.id, stored)
+      await stored.finally(() => this.#arriving.delete(message.id))
     })
+  }
+
+  /** Resolves when the write of this received job has ended. Undefined if none is under way. */
+  arrivalOf(id: string): Promise<void> | undefined {
+    return this.#arriving.get(id)?.catch(() => undefined)
   }
 
   countTables(tables: TableSizes): void {

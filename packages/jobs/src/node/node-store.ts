@@ -34,7 +34,10 @@ type NodeStoreDependencies<
 
 /** The parts of a `NodeStore` that do not depend on the format of envelopes. */
 export interface OpenStore
-  extends Pick<NodeStore<never, never>, 'store' | 'sharedId' | 'readPauses' | 'handOff'> {
+  extends Pick<
+    NodeStore<never, never>,
+    'store' | 'sharedId' | 'readPauses' | 'handOff' | 'arrivalOf'
+  > {
   readonly outbox: Omit<Outbox, 'enqueue' | 'keep' | 'deadLetters'> | null
   readonly sender: Pick<JobSender<never>, 'granted' | 'locate'> | null
 }
@@ -234,6 +237,10 @@ export class NodeStore<Call extends JobCall, Letter extends DeadLetterSummary> {
       const { call } = this.#signed({ call: received })
       await outbox.adopt({ ...message, envelope: calls.format(call) })
     })
+  }
+
+  arrivalOf(id: string): Promise<void> | undefined {
+    return this.#handoff?.arrivalOf(id)
   }
 
   async handOff(

@@ -46,6 +46,9 @@ export class StoreQueries {
   }
 
   async answer(query: JobQuery, caller: Caller, transaction?: DatabaseClient): Promise<unknown> {
+    // The sender of a handoff that has timed out keeps its copy, and a change must reach both.
+    const arrival = isChange(query) && 'id' in query && this.#stored().arrivalOf(query.id)
+    if (arrival) await arrival
     const { store, outbox } = this.#stored()
     checkTransaction(store, transaction, 'node.jobs with a transaction')
     const context = this.contextOf(caller)
