@@ -23,8 +23,12 @@ describe('while the reports lag behind the node', () => {
 
   /** Drains b through an admin port whose reports have these rows for b. `stops` closes it afterwards. */
   async function drainWith(rows: readonly (object | undefined)[], { stops = false } = {}) {
-    const server = createServer(({ method }, response) => {
-      if (method === 'POST') return void response.end('{}')
+    const server = createServer(({ url }, response) => {
+      if (url === '/api/v1/members/b' && rows[0] === absent)
+        return void response
+          .writeHead(404, { 'content-type': 'application/problem+json' })
+          .end('{"code":"ERR_NODOSUM_PEER_UNKNOWN","detail":"Unknown member"}')
+      if (url?.startsWith('/api/v1/members/')) return void response.end('{}')
       response.writeHead(200, { 'content-type': 'text/event-stream' })
       for (const b of rows)
         response.write(`event: report\ndata: ${JSON.stringify({ by: 'a', nodes: { b } })}\n\n`)
@@ -122,5 +126,55 @@ test('fails if the node is killed while it holds a request', async () => {
     code: 1,
     stdout: '',
     stderr: expect.stringContaining('b failed while draining'),
+  })
+})
+
+describe('the last node of an application', () => {
+  const warning = 'No other node accepts work for mail: after this drain, requests fail'
+
+  /** Both nodes run `shop`, and only shop-2 runs `mail`. */
+  async function start() {
+    const cluster = await startCluster(2)
+    onTestFinished(() => cluster[Symbol.asyncDispose]())
+    for (const node of cluster.nodes) node.application('shop').onRequest(() => 'done')
+    cluster.nodes[1]?.application('mail').onRequest(() => 'done')
+    const row = async () => (await fetch(`${cluster.url}/api/v1/members/shop-2`)).json()
+    await expect.poll(row).toMatchObject({ lastFor: ['mail'] })
+    const drain = (argv: readonly string[], typed?: string, env = {}) =>
+      nodosum(['drain', ...argv, '--no-wait', '--url', cluster.url], env, typed)
+    const isDraining = () => cluster.nodes[1]?.readiness().status === 'draining'
+    return { drain, isDraining }
+  }
+
+  test('is drained from a terminal only if the user agrees', async () => {
+    const { drain, isDraining } = await start()
+    for (const typed of ['\n', 'n\n', '']) {
+      expect(await drain(['shop-2'], typed)).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining(warning),
+      })
+    }
+    expect(isDraining()).toBe(false)
+    expect(await drain(['shop-2'], 'y\n')).toMatchObject({ code: 0 })
+    await expect.poll(isDraining).toBe(true)
+  })
+
+  test.each([
+    ['by a script', [], undefined, {}],
+    ['by a CI job that has a terminal', [], '', { CI: 'true' }],
+    ['with --yes', ['--yes'], '', {}],
+  ])('is drained %s after a warning', async (_how, flags, typed, env) => {
+    const { drain, isDraining } = await start()
+    expect(await drain(['shop-2', ...flags], typed, env)).toMatchObject({
+      code: 0,
+      stdout: 'shop-2 is draining\n',
+      stderr: expect.stringContaining(warning),
+    })
+    await expect.poll(isDraining).toBe(true)
+  })
+
+  test('does not make the drain of another node ask', async () => {
+    const { drain } = await start()
+    expect(await drain(['shop-1'], '')).toMatchObject({ code: 0, stderr: '' })
   })
 })

@@ -1,11 +1,12 @@
-import type { ClusterReport } from '@nodosum/admin'
+import { createInterface } from 'node:readline'
+import type { ClusterReport, NodeRow } from '@nodosum/admin'
 import type { DrainProgress } from '@nodosum/admin/internal'
 import type { Command } from 'commander'
 import type { AdminClient } from '../admin-client.ts'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
 import { Failure } from '../failure.ts'
 import { invocation } from '../invocation.ts'
-import { progress, show } from '../output.ts'
+import { printNotice, progress, show } from '../output.ts'
 
 /** More than one, because a report or a node's stats may have been collected before the drain began. */
 const reportsWithoutDrainMax = 3
@@ -15,9 +16,10 @@ const silenceMsMax = 30_000
 
 interface Flags extends AdminFlags {
   readonly wait: boolean
+  readonly yes?: boolean
 }
 
-type DrainResult = DrainProgress & Pick<ClusterReport['nodes'][string], 'lastFor'>
+type DrainResult = DrainProgress & Pick<NodeRow, 'lastFor'>
 
 export function drain(program: Command): void {
   adminCommand(program, {
@@ -27,9 +29,11 @@ export function drain(program: Command): void {
     example: 'drain shop-2',
   })
     .option('--no-wait', 'return as soon as the drain has started')
+    .option('--yes', 'on a terminal, drain the last node of an application without asking')
     .action(async (named: string | undefined, flags: Flags) => {
       const client = await createClient(flags)
       const node = named ?? (await defaultNode(client, 'drain'))
+      await warnIfLast(client, node, flags)
       await client.post(`/api/v1/members/${encodeURIComponent(node)}/drain`)
       if (!flags.wait) return show(flags, { node, isOver: false }, () => `${node} is draining`)
       const result = await drained(client, node)
@@ -57,6 +61,28 @@ async function defaultNode(client: AdminClient, verb: string): Promise<string> {
   const { by, nodes } = await client.get<ClusterReport>('/api/v1/cluster')
   if (!client.isAutoDiscovered) return by
   throw new Failure('usage', `Specify the node to ${verb}: ${Object.keys(nodes).join(', ')}.`)
+}
+
+/** Throws if the user declines. A script is only warned, because a shutdown hook must drain the last node too. */
+async function warnIfLast(client: AdminClient, node: string, { yes }: Flags): Promise<void> {
+  const { state, lastFor } = await client
+    .get<NodeRow>(`/api/v1/members/${encodeURIComponent(node)}`)
+    .catch((error: unknown): Partial<NodeRow> => {
+      // The report may be older than the node, so the drain itself decides whether it exists.
+      if (error instanceof Failure && error.code === 'ERR_NODOSUM_PEER_UNKNOWN') return {}
+      throw error
+    })
+  if (lastFor === undefined || state === 'draining') return
+  printNotice(
+    `No other node accepts work for ${lastFor.join(', ')}: after this drain, requests fail with NO_TARGET and jobs wait`,
+  )
+  const { stdin, stderr, env } = invocation()
+  // Some CI systems give a job a terminal, at which nobody answers.
+  if (yes || !stdin.isTTY || !stderr.isTTY || env.CI) return
+  printNotice(`Drain ${node}? [y/N]`)
+  using lines = createInterface({ input: stdin })
+  const { value: answer = '' } = await lines[Symbol.asyncIterator]().next()
+  if (!/^y(es)?$/i.test(answer.trim())) throw new Failure('failed', `${node} was not drained`)
 }
 
 /** Waits for the end of a drain. `signal` limits the wait. */
