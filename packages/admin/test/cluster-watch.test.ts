@@ -206,3 +206,42 @@ describe('the cluster report', () => {
     expect(verdict).toMatchObject({ level: 'starting', title: 'a is starting' })
   })
 })
+
+describe('an open page', () => {
+  /** Returns the pings per second of a node with that many connections, if each measurement pings them all. */
+  async function pingsPerS(connections: number): Promise<number> {
+    const link = {
+      kind: 'quic',
+      rttMs: 1,
+      sentPackets: null,
+      lostPackets: null,
+      sentMessages: 0,
+      problem: null,
+    }
+    const links = Array.from({ length: connections }, (_, at) => [`peer-${at}`, link])
+    // The first measurement only starts the period.
+    let pings = -connections
+    Object.assign(three().node('b'), {
+      statsOverrides: { links: Object.fromEntries(links) },
+      measureLinks: () => {
+        pings += connections
+      },
+    })
+    const seconds = 200
+    for (let second = 0; second < seconds; second += 1) {
+      await cluster.node('a').service.watch.report()
+      await cluster.pass(1)
+    }
+    return pings / seconds
+  }
+
+  it.each([5, 99])(
+    'costs a node with %i connections about two pings a second',
+    async (connections) => {
+      const rate = await pingsPerS(connections)
+      expect(rate).toBeLessThanOrEqual(2)
+      // Often enough that no round trip becomes too old to show.
+      expect(connections / rate).toBeLessThan(60)
+    },
+  )
+})

@@ -27,6 +27,9 @@ const linksEveryS = 60
 const pruneEveryS = 15
 const statsCacheMs = 100
 
+/** The time between measurements grows by this for each connection, so a node's pings do not grow with the cluster. */
+const measureMsPerConnection = 500
+
 /** Maximum age of a failed node's last report for it to count as the node's last response. */
 const detectionMs = 10_000
 
@@ -63,6 +66,7 @@ export class NodeRecorder {
   /** Lateness of the last sample. It includes a suspension of the idle process, which is no long turn. */
   #pausedMs = 0
   #busySinceMs: number | null = null
+  #measureFromMs = Number.NEGATIVE_INFINITY
   #cachedStats: { readonly stats: NodeStats; readonly takenMs: number } | null = null
   #timer: TimerHandle | null = null
 
@@ -219,7 +223,12 @@ export class NodeRecorder {
   /** This node's links, by peer. */
   #linkReports(node: AdminNode): Readonly<Record<string, LinkReport>> {
     const links = Object.entries(this.#readStats(node).links)
-    node.measureLinks?.()
+    const nowMs = this.#deps.scheduler.nowMs()
+    if (nowMs >= this.#measureFromMs) {
+      const connections = links.filter(([, { hub }]) => hub === undefined).length
+      this.#measureFromMs = nowMs + connections * measureMsPerConnection
+      node.measureLinks?.()
+    }
     return Object.fromEntries(links.map(([peer, link]) => [peer, this.#links.reportOf(peer, link)]))
   }
 
