@@ -78,9 +78,10 @@ function Report({ live, state, report, theme }: ReportProps) {
   const { hash, id, query } = usePageLocation()
   const view = views.find((one) => one.id === id)
   const [openNode, closeNode] = useOpenNode(view === undefined ? '' : hash)
+  const hasJobsScope = ['jobs', 'operate'].some((one) => session?.scopes.includes(one))
   const permissions = {
     mayOperate: session?.scopes.includes('operate') === true && !isStale,
-    mayManageJobs: ['jobs', 'operate'].some((one) => session?.scopes.includes(one)) && !isStale,
+    mayManageJobs: hasJobsScope && !isStale,
     canViewPayloads: session?.scopes.includes('payloads') === true,
   }
   const [keys, setKeys] = useStoredValue('keys')
@@ -154,7 +155,9 @@ function Report({ live, state, report, theme }: ReportProps) {
               atMs={report.atMs}
               isShown={hasDeadLetters}
               onFound={() => setHasFoundLetters(true)}
-              {...permissions}
+              canViewPayloads={permissions.canViewPayloads}
+              // Its actions do not depend on the report, so a late one must not discard a confirmation.
+              mayManageJobs={hasJobsScope}
             />
           </>
         )}

@@ -91,3 +91,63 @@ it('says that a retried job has left the queue, if its method keeps nothing', as
   await page.getByText('This job has left the queue.').waitFor()
   expect(seen.ran).toEqual(['unknown user'])
 })
+
+it('keeps an open row and its Replay button in place while more jobs die', async () => {
+  const { web, page, rows, counts, kill, prepare } = await start(tokens.operate)
+  await kill(['status 503', 'status 503'])
+  await kill(['status 404'])
+  await page.goto(`${web.adminUrl}/#dead`)
+  await expect.poll(counts, patience).toEqual(['2', '1'])
+  await prepare('status 503', 'Replay 2')
+  const replay = rows.getByRole('button', { name: 'Replay' })
+  const offset = () =>
+    replay.evaluate(
+      (button) =>
+        button.getBoundingClientRect().top -
+        (button.closest('table')?.getBoundingClientRect().top ?? 0),
+    )
+  await rows.getByText('after 1 attempt').first().waitFor()
+  const before = await offset()
+  await kill(['status 503', 'status 404', 'status 404', 'status 404'])
+  await expect.poll(async () => (await counts()).toSorted(), patience).toEqual(['3', '4'])
+  expect(await offset()).toBeCloseTo(before, 0)
+  expect(await rows.locator('input:focus').inputValue()).toBe('mail')
+  await rows.getByText('Inspect, replay or delete').first().click()
+  await expect.poll(counts, patience).toEqual(['4', '3'])
+})
+
+it('keeps a typed confirmation while the cluster report is late', async () => {
+  const { web, page, seen, kill, prepare } = await start(tokens.operate)
+  await kill(['status 503'])
+  await page.clock.install()
+  await page.goto(`${web.adminUrl}/#dead`)
+  const replay = await prepare('status 503', 'Replay 1')
+  await page.evaluate(`{
+    const main = document.querySelector('main')
+    const mark = () => main.matches('.is-old') && document.body.classList.add('was-late')
+    new MutationObserver(mark).observe(main, { attributes: true })
+  }`)
+  const wasLate = async () => {
+    await page.clock.runFor(10_000)
+    return await page.locator('.was-late').count()
+  }
+  await expect.poll(wasLate, patience).toBe(1)
+  seen.isBroken = false
+  await replay()
+  await expect.poll(() => seen.ran, patience).toEqual(['status 503'])
+})
+
+it('drops a row whose jobs someone else has replayed', async () => {
+  const { web, page, seen, counts, kill } = await start(tokens.operate)
+  await kill(['status 503'])
+  await page.clock.install()
+  await page.goto(`${web.adminUrl}/#dead`)
+  await expect.poll(counts, patience).toEqual(['1'])
+  seen.isBroken = false
+  await web.deadLetters.replay()
+  const later = async () => {
+    await page.clock.fastForward(60_000)
+    return await counts()
+  }
+  await expect.poll(later, patience).toEqual([])
+})

@@ -64,7 +64,7 @@ export function purgeDeadLetters(query: LetterQuery): Promise<LetterCount> {
 export async function exportDeadLetters(
   query: LetterQuery,
   canViewPayloads: boolean,
-): Promise<Pick<LetterPage, 'silent'> & { readonly file: Blob }> {
+): Promise<Pick<LetterPage, 'silent'> & { readonly file: Blob; readonly isCut: boolean }> {
   const lines: string[] = []
   let silent: LetterPage['silent'] = {}
   for await (const page of pagesOf(query)) {
@@ -75,7 +75,8 @@ export async function exportDeadLetters(
     }
     if (lines.length >= exportedMax) break
   }
-  return { file: new Blob(lines, { type: 'application/x-ndjson' }), silent }
+  const file = new Blob(lines, { type: 'application/x-ndjson' })
+  return { file, silent, isCut: lines.length >= exportedMax }
 }
 
 async function* pagesOf(query: LetterQuery): AsyncGenerator<LetterPage> {

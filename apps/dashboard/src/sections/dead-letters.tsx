@@ -35,7 +35,7 @@ interface Change {
 /** The dead letters, grouped by method and error. */
 export function DeadLetters({ events, isShown, onFound, ...shown }: DeadLettersProps) {
   const { page, error, reload } = useDeadLetters(events)
-  const groups = page?.errors ?? []
+  const { groups, onToggle } = useSteadyOrder(page?.errors ?? [])
   const { shown: rows, more } = useRowLimit(groups)
   const [change, setChange] = useState<Change | null>(null)
   const isFound = error !== null || (page !== null && !isCertainlyEmpty(page))
@@ -50,7 +50,7 @@ export function DeadLetters({ events, isShown, onFound, ...shown }: DeadLettersP
       setChange({ errorId: group.errorId, at, outcome })
       reload()
     }
-    return <Row key={group.errorId} {...{ group, onChange, ...shown }} />
+    return <Row key={group.errorId} {...{ group, onChange, onToggle, ...shown }} />
   })
   if (change !== null && !groups.some(({ errorId }) => errorId === change.errorId)) {
     const outcome = (
@@ -84,6 +84,21 @@ export function DeadLetters({ events, isShown, onFound, ...shown }: DeadLettersP
   )
 }
 
+/** Keeps the order of the rows while one is open, because a row that moves loses its focus and its clicks. */
+function useSteadyOrder(largestFirst: readonly LetterError[]) {
+  const [openIds, setOpenIds] = useState<readonly string[]>([])
+  const order = useRef<readonly string[]>([])
+  const rank = ({ errorId }: LetterError): number =>
+    order.current.includes(errorId) ? order.current.indexOf(errorId) : order.current.length
+  const groups = largestFirst.some(({ errorId }) => openIds.includes(errorId))
+    ? largestFirst.toSorted((one, other) => rank(one) - rank(other))
+    : largestFirst
+  order.current = groups.map(({ errorId }) => errorId)
+  const onToggle = (errorId: string, isOpen: boolean): void =>
+    setOpenIds((ids) => (isOpen ? [...ids, errorId] : ids.filter((id) => id !== errorId)))
+  return { groups, onToggle }
+}
+
 function isCertainlyEmpty({ count, silent, isRestricted }: LetterErrors): boolean {
   return count === 0 && Object.keys(silent).length === 0 && !isRestricted
 }
@@ -91,10 +106,15 @@ function isCertainlyEmpty({ count, silent, isRestricted }: LetterErrors): boolea
 interface RowProps extends Omit<DeadLettersProps, 'events' | 'isShown' | 'onFound'> {
   readonly group: LetterError
   readonly onChange: (outcome: string) => void
+  readonly onToggle: (errorId: string, isOpen: boolean) => void
 }
 
-function Row({ group, ...shown }: RowProps) {
+function Row({ group, onToggle, ...shown }: RowProps) {
   const [isOpen, setIsOpen] = useState(false)
+  useEffect(() => {
+    onToggle(group.errorId, isOpen)
+    return () => onToggle(group.errorId, false)
+  }, [isOpen])
   return (
     <tr>
       <td class="number">
@@ -116,7 +136,7 @@ function Row({ group, ...shown }: RowProps) {
   )
 }
 
-/** Loads the rows and reloads them after message events, at most once per `pauseMs`. */
+/** Loads the rows and reloads them every `retryMs`, and after message events at most once per `pauseMs`. */
 function useDeadLetters(events: readonly ClusterEvent[]) {
   const [page, setPage] = useState<LetterErrors | null>(null)
   const [error, setError] = useState<string | null>(null)
@@ -154,12 +174,10 @@ function useDeadLetters(events: readonly ClusterEvent[]) {
       clearTimeout(timer)
     }
   }, [asked])
-  // No message event announces that a store can be read again.
-  const isIncomplete = error !== null || Object.keys(page?.silent ?? {}).length > 0
+  // No event announces a replay, or that a store can be read again.
   useEffect(() => {
-    if (!isIncomplete) return
     const timer = setInterval(() => setAsked((count) => count + 1), retryMs)
     return () => clearInterval(timer)
-  }, [isIncomplete])
+  }, [asked])
   return { page, error, reload: () => setAsked((count) => count + 1) }
 }

@@ -18,6 +18,7 @@ import { unreadStores } from '../summaries/dead-letters.ts'
 import { queueName } from '../summaries/jobs.ts'
 
 const lettersAtOnce = 5
+const loading = 'Loading…'
 
 /** The user's permissions for dead letters. */
 export interface LetterPermissions {
@@ -44,7 +45,7 @@ export function LetterActions({
   const [group, setGroup] = useState(current)
   const { application, reason, errorId, latestMs } = group
   const query = { application, reason, errorId, beforeMs: Math.floor(latestMs) + 1 }
-  const [letters, setLetters] = useState<readonly Letter[] | string>('Loading…')
+  const [letters, setLetters] = useState<readonly Letter[] | string>(loading)
   useEffect(() => {
     void readDeadLetters(query)
       .then((page) => page.letters, errorText)
@@ -69,6 +70,11 @@ export function LetterActions({
           <p class="soft">{`This list has only ${letters.length} of them.`}</p>
         )
       )}
+      <Export name={what} {...{ query, canViewPayloads }} />
+      {mayManageJobs && letters !== loading && (
+        <Decision key={`${group.count} ${latestMs}`} {...{ what, group, query, onChange }} />
+      )}
+      {/* It comes last, so that it does not move the buttons. */}
       {(current.count !== group.count || current.latestMs !== latestMs) && (
         <p>
           This row has changed. Jobs that died after you opened it are left alone.{' '}
@@ -76,10 +82,6 @@ export function LetterActions({
             Update
           </button>
         </p>
-      )}
-      <Export name={what} {...{ query, canViewPayloads }} />
-      {mayManageJobs && (
-        <Decision key={`${group.count} ${latestMs}`} {...{ what, group, query, onChange }} />
       )}
     </div>
   )
@@ -149,24 +151,27 @@ function Export({ name, query, canViewPayloads }: ExportProps) {
   const save = async (): Promise<void> => {
     setWords('Exporting…')
     try {
-      const { file, silent } = await exportDeadLetters(query, canViewPayloads)
+      const { file, silent, isCut } = await exportDeadLetters(query, canViewPayloads)
       const href = URL.createObjectURL(file)
       const download = `dead-letters-${name.replace(/\W+/g, '-')}.ndjson`
       Object.assign(document.createElement('a'), { href, download }).click()
       URL.revokeObjectURL(href)
-      setWords(`Saved as ${download}.${unreadStores(silent)}`)
+      setWords(
+        `Saved as ${download}.${isCut ? ` It stops at ${most} jobs.` : ''}${unreadStores(silent)}`,
+      )
     } catch (error) {
       setWords(errorText(error))
     }
   }
-  const most = `at most ${exportedMax.toLocaleString('en-US')}`
+  const most = exportedMax.toLocaleString('en-US')
   return (
     <p>
       <button type="button" class="button" onClick={() => void save()}>
         Export
       </button>{' '}
       <span role="status" class="soft">
-        {words || `One JSON line per job${canViewPayloads ? '' : ', without payloads'}; ${most}.`}
+        {words ||
+          `One JSON line per job${canViewPayloads ? '' : ', without payloads'}; at most ${most}.`}
       </span>
     </p>
   )
