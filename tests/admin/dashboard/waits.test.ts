@@ -78,7 +78,7 @@ it('names each cause for which jobs wait, and no other', async () => {
     narrow: 'Its worker has no free slot. The limit is handlerConcurrencyMax.',
     capped: 'It is at its clusterConcurrencyMax.',
     paced: 'It is at its clusterRate.',
-    orphan: 'No node runs it.',
+    orphan: 'No node accepts its jobs.',
   }
   for (const [name, cause] of Object.entries(causes)) {
     await open(`#jobs?application=${name}&state=waiting`)

@@ -48,7 +48,9 @@ function describeTopics({ topics }: ClusterReport): readonly string[] {
     // The first report has no rates yet, so 0 does not mean that nothing flows.
     return `${total} ${verb}${perS > 0 ? ` (${perS.toFixed(perS < 10 ? 1 : 0)}/s)` : ''}`
   })
-  return [paint('dim', `topic messages: ${flows.join(', ')}`)]
+  return [
+    paint('dim', `topic messages: ${flows.join(', ')}, on responding nodes since they started`),
+  ]
 }
 
 function describeRunning({ applications, topics, nodes }: ClusterReport): readonly string[] {

@@ -12,7 +12,7 @@ export function Account({ account }: { account: AccountTotals }) {
     { sign: '=', value: delivered, name: 'delivered', note: 'reached a handler' },
     { sign: '+', value: rejected, name: 'rejected', note: 'the sender got an error' },
     { sign: '+', value: expired, name: 'expired', note: 'past their deadline' },
-    { sign: '+', value: unknown, name: 'unknown', note: 'a node ended first' },
+    { sign: '+', value: unknown, name: 'unknown', note: 'contact was lost first' },
     { sign: '+', value: inFlight, name: 'in flight', note: 'now' },
   ]
   return (
@@ -26,6 +26,7 @@ export function Account({ account }: { account: AccountTotals }) {
         <small>{accountSummary(account)}</small>
         <small>requests that timed out count as expired</small>
         <small>a job counts once, when its handler first returns or throws</small>
+        <small>the totals drop a process 15&nbsp;min after it ends</small>
         {ended.length > 0 && <small>includes the last stats of {list(ended)}</small>}
       </div>
       <ol class="terms">

@@ -24,11 +24,13 @@ export function Applications({
       title="Applications"
       summary={applicationsSummary(report)}
       note={
-        hasRequests &&
-        rows.some(([, { failed }]) => failed > 0) && (
+        rows.length > 0 && (
           <p class="small soft">
-            The error budget counts unanswered and rejected requests, not the errors that handlers
-            throw.
+            Failures are counted by the responding nodes, and by those that ended in the last
+            15&nbsp;min. They omit interrupted jobs.
+            {hasRequests &&
+              rows.some(([, { failed }]) => failed > 0) &&
+              ' The error budget counts unanswered and rejected requests, not the errors that handlers throw.'}
           </p>
         )
       }

@@ -43,7 +43,7 @@ export function Events({ report, timeline, failures, loadOlder }: EventsProps) {
       note={<p class="small soft">Times are in {zone()}.</p>}
     >
       {last !== undefined && last.failedAtMs > last.stoppedAtMs && <Steps failure={last} />}
-      {shown.length === 0 && <p class="soft">No events in the last 15 min.</p>}
+      {shown.length === 0 && <p class="soft">No events on record.</p>}
       <ol class="events">
         {shown.map((entry, index) => (
           <EventRow

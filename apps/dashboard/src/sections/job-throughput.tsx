@@ -24,7 +24,9 @@ export function JobThroughput({ applications }: Pick<JobOverview, 'applications'
       </div>
       <p>
         <b>{count(completed.at(-1) ?? 0)}</b> completed
-        <small>and {plural(failed.at(-1) ?? 0, 'attempt')} failed in the last minute</small>
+        <small>
+          and {plural(failed.at(-1) ?? 0, 'attempt')} failed in the last minute, on running nodes
+        </small>
       </p>
     </div>
   )

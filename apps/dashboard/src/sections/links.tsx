@@ -157,7 +157,7 @@ function ProblemLinks({ report }: { report: ClusterReport }) {
   return (
     <div class="worth-a-look">
       <h3>Problem links</h3>
-      {poor.length === 0 && <p class="soft">No link is slower than usual.</p>}
+      {poor.length === 0 && <p class="soft">No measured link is slower than usual.</p>}
       {shown.map((link) => (
         <p key={`${link.from} ${link.to}`}>
           <b class="doubt">
@@ -168,11 +168,13 @@ function ProblemLinks({ report }: { report: ClusterReport }) {
         </p>
       ))}
       {more}
-      {failed.map(({ name }) => (
+      {failed.map(({ name, isGone }) => (
         <p key={name}>
           <NodeName name={name} state="failed" />
           <br />
-          Unreachable. The other nodes retry automatically.
+          {isGone
+            ? 'Its process counts as ended.'
+            : 'Unreachable. The other nodes retry automatically.'}
         </p>
       ))}
     </div>

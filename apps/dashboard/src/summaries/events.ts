@@ -36,8 +36,8 @@ export function eventsSummary(
     return `It took ${took} from ${since} until it was declared failed.`
   }
   const recent = timeline.filter(({ atMs }) => nowMs - atMs <= recentMs).length
-  if (recent === 0) return 'No events in the last 15\u00a0min.'
+  if (recent === 0) return 'No events on record for the last 15\u00a0min.'
   if (hasOlder && recent === timeline.length)
     return `No node failed in the last ${plural(recent, 'event')}.`
-  return `No node failed in the last 15\u00a0min.`
+  return `No node failure on record for the last 15\u00a0min.`
 }

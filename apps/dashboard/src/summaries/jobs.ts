@@ -74,6 +74,11 @@ export function sum(values: readonly number[]): number {
   return values.reduce((total, value) => total + value, 0)
 }
 
+/** Each process counts its attempts in memory. This ends a sentence that adds them up. */
+export function notCounting({ outsiders }: Pick<JobOverview, 'outsiders'>): string {
+  return `not counting processes that have ended${outsiders ? ' or are outside the cluster' : ''}`
+}
+
 /** Returns the problems of all applications, the most urgent kind and then the largest first. @param countedMs when the jobs were counted */
 export function jobProblems(
   { applications, paused, outsiders }: JobOverview,
@@ -133,7 +138,7 @@ function* problemsOf(jobs: ApplicationJobs, countedMs: number): Generator<JobPro
       application,
       kind: 'failing',
       title: `Jobs of ${application} are failing`,
-      text: `failed ${count(failed)} of ${plural(failed + sum(jobs.completed), 'attempt')} in the last 15\u00a0min.`,
+      text: `failed ${count(failed)} of ${plural(failed + sum(jobs.completed), 'attempt')} that running nodes counted in the last 15\u00a0min.`,
     }
   }
   if (counts === null) return
@@ -144,7 +149,7 @@ function* problemsOf(jobs: ApplicationJobs, countedMs: number): Generator<JobPro
       application,
       kind: 'no worker',
       title: `${application} has no worker`,
-      text: `${waiting}, and no node runs it.`,
+      text: `${waiting}, and no node accepts its jobs.`,
     }
   } else if (verdicts.includes('backlog') && stuckOn.length === 0) {
     yield {
@@ -222,7 +227,8 @@ export function countsSummary({ stores, applications, missing }: JobOverview): s
     missing.length === 0 &&
     ages.length === stores.length &&
     stores.every(({ problem }) => problem === null)
-  if (isWhole && applications.length === 0) return 'No jobs. Those that you enqueue appear here.'
+  if (isWhole && applications.length === 0)
+    return 'No unfinished or dead jobs. Those that you enqueue appear here.'
   const [first] = stores
   if (first === undefined || ages.length === 0) return 'No counts are available.'
   const where = stores.length === 1 ? storeName(first, stores) : plural(ages.length, 'store')

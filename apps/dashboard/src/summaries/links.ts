@@ -3,7 +3,7 @@ import { linksOf, poorLinksOf } from '../cluster/links.ts'
 import { hubsOf, membersOf, presentOf } from '../cluster/members.ts'
 import { capital, list, numeral } from '../format/names.ts'
 
-/** Summarizes the links: `All live nodes are connected. One link is degraded.` */
+/** Summarizes the links: `No link between live nodes is broken. One link is degraded.` */
 export function linksSummary(report: Pick<ClusterReport, 'links' | 'nodes'>): string {
   const poor = poorLinksOf(report)
   const broken = poor.filter(({ problem }) => problem != null).length
@@ -15,13 +15,13 @@ export function linksSummary(report: Pick<ClusterReport, 'links' | 'nodes'>): st
   const isUsed = linksOf(report).length > 0
   if (!isUsed) {
     return presentOf(membersOf(report)).length < 2
-      ? 'There are no other nodes.'
+      ? 'There are no other live nodes.'
       : 'No connections between nodes yet.'
   }
   const hubs = hubsOf(report).map(({ name }) => name)
   const how =
     hubs.length === 0
       ? ''
-      : `, directly or through ${hubs.length === 1 ? 'the hub' : 'the hubs'} ${list(hubs)}`
-  return `All live nodes are connected${how}.${quality}`
+      : ` Links are direct or run through ${hubs.length === 1 ? 'the hub' : 'the hubs'} ${list(hubs)}.`
+  return `No link between live nodes is broken.${how}${quality}`
 }

@@ -55,5 +55,5 @@ export function connectionNotice(
     return { title, text: `Showing data from ${clock(atMs)} ${shortZone(atMs)}. ${next}` }
   }
   if (ageS <= staleAfterS) return null
-  return { title: `This data is ${ageS}\u00a0s old.`, text: `${by} is responding slowly.` }
+  return { title: `This data is ${ageS}\u00a0s old.`, text: `${by} or the network is slow.` }
 }

@@ -17,5 +17,5 @@ export function requestsSummary({
       : `${capital(numeral(count))} ${count === 1 ? 'handler' : 'handlers'} running${age}.`
   const [first] = slowest
   if (first === undefined) return now
-  return `${now} The slowest of the last 15\u00a0min took ${text(duration(first.tookMs))}.`
+  return `${now} The slowest on record for the last 15\u00a0min took ${text(duration(first.tookMs))}.`
 }

@@ -159,11 +159,16 @@ function findings(report: ScheduleReport, stored: ShownSchedules | null): Lead {
     ...schedules.filter(({ isPaused }) => isPaused).map(({ name }) => name),
     ...listed.filter(({ isPaused }) => isPaused).map(({ id }) => id),
   ]
+  const doubtful = listed.filter(({ lastRun }) => lastRun?.state === 'unknown').map(({ id }) => id)
+  const runs =
+    doubtful.length === 0
+      ? 'None is overdue, and no last run has failed.'
+      : `None is overdue. The outcome of the last run is unknown for ${list(doubtful)}.`
   return {
     title:
       schedules.length === 0
         ? `Showing ${plural(listed.length, 'stored schedule')}`
         : `${active === schedules.length ? all : `${active} of ${all}`} in code ${active === 1 ? 'is' : 'are'} active`,
-    text: `All are on time, and no last run has failed.${paused.length === 0 ? '' : ` Paused: ${list(paused)}.`}`,
+    text: `${runs}${paused.length === 0 ? '' : ` Paused: ${list(paused)}.`}`,
   }
 }

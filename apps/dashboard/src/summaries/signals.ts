@@ -1,7 +1,7 @@
 import type { History } from '@nodosum/admin/internal'
 import { count, duration, type Quantity, rate, share, text } from '../format/quantities.ts'
 
-const failureNote = 'includes messages and job attempts'
+const failureNote = 'failed requests and handler errors; omits interrupted jobs'
 
 export interface SignalRow {
   readonly title: string
@@ -84,8 +84,7 @@ function failures(
     (total, value, at) => total + ((atMs[at] ?? 0) > fromMs ? value : 0),
     0,
   )
-  const note = sum === 0 ? 'no caller got an error' : failureNote
-  return { value: [count(sum), `in ${rangeS / 60}\u00a0min`], note }
+  return { value: [count(sum), `in ${rangeS / 60}\u00a0min`], note: failureNote }
 }
 
 /** The peak p99 latency, if it is an outlier: at least one second and ten times the median. */

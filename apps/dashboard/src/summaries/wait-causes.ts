@@ -20,7 +20,7 @@ export function waitCauses(jobs: ApplicationJobs, { paused, outsiders }: JobOver
   const ofAll = present(
     isPaused && 'The queue is paused.',
     // A process outside the cluster may be the worker.
-    workers === 0 && !outsiders && 'No node runs it.',
+    workers === 0 && !outsiders && 'No node accepts its jobs.',
     ...(others > 0 && !isPaused ? limitsReached(jobs) : []),
   )
   // The counts do not say how many jobs these two hold back, or even that a paused method has any.

@@ -14,6 +14,7 @@ import {
   jobProblems,
   jobsTitle,
   missingNotice,
+  notCounting,
   queueName,
   stateOfProblem,
   storeNotices,
@@ -141,7 +142,7 @@ function Findings({
           </li>
         ))}
         {problems.length === 0 && completed + failed > 0 && (
-          <li>{`${plural(completed, 'job')} completed and ${plural(failed, 'attempt')} failed in the last 15\u00a0min.`}</li>
+          <li>{`${plural(completed, 'job')} completed and ${plural(failed, 'attempt')} failed in the last 15\u00a0min, ${notCounting(overview)}.`}</li>
         )}
       </ul>
       {more ?? pauses.more}

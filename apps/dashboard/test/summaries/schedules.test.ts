@@ -19,7 +19,7 @@ const current = {
 const last = { plannedMs: atMs, finishedMs: atMs, outcome: 'failed', error: null } as const
 
 it.each<[string, Partial<Schedule>]>([
-  ['All are on time', { nextMs: atMs - 2_000 }],
+  ['None is overdue', { nextMs: atMs - 2_000 }],
   ['report is 5\u00a0min overdue', { nextMs: atMs - 300_000 }],
   ['report has a run that is failing', { current }],
   ['report failed its last run', { last }],
@@ -58,6 +58,7 @@ it.each<[string, Partial<StoredSchedule>]>([
   ['acme is 5\u00a0min overdue', { nextMs: atMs - 300_000 }],
   ['acme cannot run, because its queue is paused', { method: 'welcome' }],
   ['Paused: acme', { method: 'welcome', isPaused: true }],
+  ['The outcome of the last run is unknown', { lastRun: { ...run, state: 'unknown' } }],
   ['no last run has failed. This covers the only stored schedule.', {}],
 ])('says "%s" of a stored schedule', (text, changes) => {
   const report = { ...recordSchedules({}), paused: [{ application: 'mail', method: 'welcome' }] }

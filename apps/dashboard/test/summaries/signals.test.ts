@@ -21,6 +21,11 @@ describe('the signals', () => {
     expect(signalRows({ ...now, index }).failed.value).toEqual(['0', 'in this second'])
   })
 
+  it('say what the failed calls omit, even if there are none', () => {
+    const quiet = { ...history, failedPerS: history.failedPerS.map(() => 0) }
+    expect(signalRows({ ...now, history: quiet }).failed.note).toContain('omits interrupted jobs')
+  })
+
   it('show no data rather than zeros for an empty history', () => {
     const values = Object.values(signalRows({ ...now, history: noHistory })).map((row) => row.value)
     expect(values).toEqual([null, null, null, null])

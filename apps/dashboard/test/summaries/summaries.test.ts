@@ -48,10 +48,10 @@ describe('the summary of', () => {
   })
 
   it('Links counts degraded links and reports unreachable nodes', () => {
-    expect(linksSummary(well)).toBe('All live nodes are connected. One link is degraded.')
+    expect(linksSummary(well)).toBe('No link between live nodes is broken. One link is degraded.')
     const links = { ...well.links, 'shop-1': { 'shop-2': brokenLink } }
     expect(linksSummary({ ...well, links })).toMatch(/^Some live nodes cannot reach each other\./)
-    expect(linksSummary(reportOf('alone'))).toBe('There are no other nodes.')
+    expect(linksSummary(reportOf('alone'))).toBe('There are no other live nodes.')
   })
 
   it('Applications names those without a node or near the end of their error budget', () => {
@@ -81,7 +81,7 @@ describe('the summary of', () => {
   it('Requests shows how many are running, for how long, and the slowest', () => {
     const running = [{ what: 'payments', count: 3, oldestMs: 71 }]
     expect(plain(requestsSummary({ running, slowest: failed.slowest }))).toBe(
-      'Three handlers running, the oldest for 71 ms. The slowest of the last 15 min took 5.0 s.',
+      'Three handlers running, the oldest for 71 ms. The slowest on record for the last 15 min took 5.0 s.',
     )
     expect(requestsSummary({ running: [], slowest: [] })).toBe('No handler running.')
     const unknownAge = [{ what: 'payments', count: 1, oldestMs: null }]
@@ -97,7 +97,7 @@ describe('the summary of', () => {
     )
     const early = failuresIn(timeline).map((failure) => ({ ...failure, movedAtMs: null }))
     expect(answer(failed.atMs, early)).toMatch(/until it was declared failed\.$/)
-    expect(answer(failed.atMs + 3_600_000)).toBe('No events in the last 15 min.')
+    expect(answer(failed.atMs + 3_600_000)).toBe('No events on record for the last 15 min.')
   })
 
   it('Events does not count the time in which an idle node had nothing to report', () => {
@@ -118,7 +118,9 @@ describe('the summary of', () => {
     expect(plain(eventsSummary(joins, [], 7_000, true))).toBe(
       'No node failed in the last 2 events.',
     )
-    expect(plain(eventsSummary(joins, [], 7_000))).toBe('No node failed in the last 15 min.')
+    expect(plain(eventsSummary(joins, [], 7_000))).toBe(
+      'No node failure on record for the last 15 min.',
+    )
   })
 
   it('the delivery totals reports unknown outcomes and missing nodes', () => {
@@ -144,7 +146,7 @@ describe('the summary of', () => {
     const facts = runningFacts({ ...well, applications, nodes } as typeof well, jobs)
     expect(facts.map(({ term, text }) => plain(`${term}: ${text}`))).toEqual([
       'Applications: catalog, notifications, payments and storefront',
-      'Jobs: 3 running, 9 completed in the last 15 min',
+      'Jobs: 3 running, 9 completed in the last 15 min, not counting processes that have ended',
       'Schedules: report',
       'Locks: at least 2 held',
       'Version: 2.14.0',

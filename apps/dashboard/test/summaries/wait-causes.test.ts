@@ -37,7 +37,7 @@ it.each<[string, Partial<ApplicationJobs>, Partial<JobOverview>?]>([
     { limits: [null, 'cluster-limits', null] },
   ],
   [
-    'The queue is paused. No node runs it.',
+    'The queue is paused. No node accepts its jobs.',
     { workers: 0, limits: [] },
     { paused: [{ application: 'mail' }] },
   ],

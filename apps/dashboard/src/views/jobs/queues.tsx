@@ -49,7 +49,7 @@ export function Queues({
       note={
         <>
           <p class="small soft">
-            Completed and failed attempts cover only the processes that still run.
+            Completed and failed attempts cover only the members that still run.
           </p>
           {search}
           <a href={jobsHash({ state: 'unfinished' })}>Browse all jobs</a>

@@ -16,7 +16,8 @@ export function RecentJobs({
   return (
     <div class="recent-jobs">
       <p>
-        <b>Recently completed.</b> The nodes remember the last 20 jobs for 15&nbsp;min. <KeepHint />
+        <b>Recently completed.</b> The running nodes remember the last 20 jobs for 15&nbsp;min.{' '}
+        <KeepHint />
       </p>
       <table>
         <thead>
