@@ -86,13 +86,32 @@ test('a drain counts the entries that it evicts at the new owner', async () => {
   })
 })
 
-test('a handover leaves out the fields that its schema strips', async () => {
+const users = z.object({ users: z.map(z.string(), z.object({ age: z.number() })) })
+
+test.each([
+  ['synchronous', users],
+  ['asynchronous', users.refine(async () => true)],
+])('a handover leaves out the fields that its %s schema strips', async (_, schema) => {
   const arrived: unknown[] = []
   const { drain } = await start(
-    [{ users: new Map([['ada', { age: 36, hash: 'secret' }]]), hash: 'secret' }],
+    Array(2).fill({ users: new Map([['ada', { age: 36, hash: 'secret' }]]), hash: 'secret' }),
     z.unknown().refine((value) => arrived.push(value)),
-    z.object({ users: z.map(z.string(), z.object({ age: z.number() })) }),
+    schema,
   )
   expect(await drain('a')).toMatchObject({ complete: true, stateLost: 0 })
-  expect(arrived).toEqual([{ users: new Map([['ada', { age: 36 }]]) }])
+  expect(arrived).toEqual(Array(2).fill({ users: new Map([['ada', { age: 36 }]]) }))
+})
+
+test.each([
+  ['rejects it', async () => false],
+  ['never answers', () => new Promise(() => {})],
+])("a value is not lost if only its old owner's asynchronous schema %s", async (_, check) => {
+  const arrived: unknown[] = []
+  const { drain } = await start(
+    ['one'],
+    z.unknown().refine((value) => arrived.push(value)),
+    z.string().refine(check),
+  )
+  expect(await drain('a')).toMatchObject({ complete: true, stateLost: 0 })
+  expect(arrived).toEqual(['one'])
 })

@@ -4,11 +4,17 @@ import { expect, test } from 'vitest'
 import { z } from 'zod'
 import { keys, sleep, startCounters, virtualCluster } from './counters.ts'
 
-test.each(['accepted', 'handled'] as const)(
-  'messages follow their keys once, in order and with their ids (confirm: %s)',
-  async (confirm) => {
+const list = z.array(z.string())
+
+test.each([
+  ['accepted', 'synchronous', list],
+  ['handled', 'synchronous', list],
+  ['accepted', 'asynchronous', list.refine(async () => true)],
+] as const)(
+  'messages follow their keys once, in order and with their ids (confirm: %s, %s schema)',
+  async (confirm, _, handover) => {
     const cluster = await virtualCluster({ seed: 1, network: { delayMs: 5, jitterMs: 20 } })
-    const state = keyedState({ load: (): string[] => [], handover: z.array(z.string()) })
+    const state = keyedState({ load: (): string[] => [], handover })
     const lists = new Map<string, string[]>()
     let starts = 0
     for (const node of cluster.nodes) {

@@ -9,6 +9,7 @@ import type { Schema } from 'nodosum'
 import { type ChangedField, changedFields, isInstance, withChanges } from './changed-field.ts'
 import { invalid } from './decorators.ts'
 import { keepsMeaning, wasFilled } from './harmless-change.ts'
+import { copyOf, DeclaredFieldsPipe } from './undeclared-fields.ts'
 
 type Fields<T> = { [K in keyof T as T[K] extends (...args: never) => unknown ? never : K]: T[K] }
 
@@ -20,6 +21,9 @@ const mayBeTransformedTwice = `if @Transform or @Expose has changed this instanc
  * Turns a DTO class into a schema. Nest's `ValidationPipe` checks the value, and the handler receives an
  * instance of the class. It needs class-validator and class-transformer.
  *
+ * Fields that the class does not declare are neither sent nor stored, unless `whitelist` is false. Below the target
+ * ES2022, a field needs a decorator or an initial value to count as declared.
+ *
  * An instance may have been through a pipe already, so the sender rejects one that the class would change. It accepts
  * trimming, a change of case, a default, and text that becomes the date or number that it spells, if a second transform
  * changes nothing.
@@ -30,20 +34,15 @@ export function dto<T extends object>(
 ): Schema<Fields<T>, T> {
   // The pipe would accept every value without a class, which a circular import can cause.
   if (typeof type !== 'function') throw invalid(`dto() takes a class, not ${typeof type}`)
-  const pipeOf = (overrides?: ValidationPipeOptions) => {
-    const pipe = new ValidationPipe({
-      ...options,
-      ...overrides,
-      transform: true,
-      exceptionFactory: (all) => all,
-    })
-    return (value: object, metatype: Type): Promise<unknown> =>
-      pipe.transform(value, { type: 'body', metatype })
-  }
-  const [transform, transformAny] = [
-    pipeOf(),
-    pipeOf({ whitelist: false, forbidUnknownValues: false }),
-  ]
+  const pipeOptions = { ...options, transform: true, exceptionFactory: (all: unknown) => all }
+  const pipe = new DeclaredFieldsPipe(type, pipeOptions)
+  const anyPipe = new ValidationPipe({
+    ...pipeOptions,
+    whitelist: false,
+    forbidUnknownValues: false,
+  })
+  const transformAny = (value: object, metatype: Type): Promise<unknown> =>
+    anyPipe.transform(copyOf(value), { type: 'body', metatype })
 
   /** Whether an instance of another class, as from `PickType`, has the same decorators. A row of an ORM has none. */
   async function isRelative(original: unknown, value: object, result: T): Promise<boolean> {
@@ -65,8 +64,9 @@ export function dto<T extends object>(
     const changes = changedFields(original, value, result, isDto)
     if (changes.length === 0) return undefined
     const endsAlike = (given: readonly ChangedField[]): Promise<boolean> =>
-      transform(withChanges(value, given), type).then(
-        (again) => isDeepStrictEqual(changedFields(original, value, again, isDto), changes),
+      pipe.parse(withChanges(value, given)).then(
+        ({ result: again }) =>
+          isDeepStrictEqual(changedFields(original, value, again, isDto), changes),
         () => false,
       )
     // Stability alone proves nothing: `value === 'true'` turns true into false, and then keeps it.
@@ -90,11 +90,13 @@ export function dto<T extends object>(
           return { issues: [{ message: `must be an object with the fields of ${type.name}` }] }
         const original = context?.libraryOptions?.nodosumOriginal
         try {
-          const result = (await transform(value, type)) as T
-          if (original === undefined) return { value: result }
-          const field = await harmfulChange(original, value, result)
+          const { result, declared } = await pipe.parse(value)
+          // The sender cannot read from an instance which fields it may leave out.
+          const success = { value: result as T, nodosumDeclared: declared }
+          if (original === undefined) return success
+          const field = await harmfulChange(original, value, success.value)
           return field === undefined
-            ? { value: result }
+            ? success
             : { issues: [{ message: transformedTwice, path: field.path }] }
         } catch (thrown) {
           const hint = original instanceof type ? [{ message: mayBeTransformedTwice }] : []

@@ -41,6 +41,13 @@ export function declaredNow(schema: Schema, data: unknown, parsed: unknown): unk
   return declared instanceof Promise ? data : declared
 }
 
+/** Returns the declared part of data that nobody else refers to, or all of it if the schema rejects it. */
+export async function declaredLater(schema: Schema, data: unknown): Promise<unknown> {
+  const validation = await validate(schema, data, 'value')
+  if (validation.issues !== null) return data
+  return validation.declared ?? (await declaredPart(schema, data, validation.value))
+}
+
 async function declaredSnapshot(
   codec: PayloadCodec,
   schema: Schema,
@@ -50,10 +57,13 @@ async function declaredSnapshot(
   const first = await validation
   if (first.issues !== null) return first
   const whole = { value: snapshot, issues: null }
-  if (!isPlainObject(first.value) && !Array.isArray(first.value)) return whole
+  const shape = first.declared ?? first.value
+  if (!isPlainObject(shape) && !Array.isArray(shape)) return whole
   try {
     const data = codec.decode(snapshot.bytes, snapshot.cbor)
-    if (withoutAbsent(data, first.value, keepRest, 0) === data) return whole
+    const rest = withoutAbsent(data, shape, keepRest, 0)
+    if (rest === data) return whole
+    if (first.declared !== undefined) return { value: codec.take(rest, 'value'), issues: null }
     // The first output may share objects with the caller, who may have changed them since.
     const { value, issues } = await validate(schema, data, 'value')
     if (issues !== null) return { value: undefined, issues }

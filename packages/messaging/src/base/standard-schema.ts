@@ -14,7 +14,12 @@ export type OutputOf<S extends Schema> = StandardSchemaV1.InferOutput<S>
 
 /** The result of validation: the output value, or all issues with their paths. */
 export type ValidationResult =
-  | { readonly value: unknown; readonly issues: null }
+  | {
+      readonly value: unknown
+      readonly issues: null
+      /** The part of the input that gives this output, if an async schema names it as `nodosumDeclared`. */
+      readonly declared?: unknown
+    }
   | { readonly value: undefined; readonly issues: readonly string[] }
 
 /** Maximum number of validation issues listed in an error. */
@@ -56,7 +61,10 @@ export function validate(
     return thrownToResult(root, error)
   }
   return Promise.resolve(result).then(
-    (later) => toValidationResult(later, root),
+    (later) =>
+      'nodosumDeclared' in later && later.issues === undefined
+        ? { value: later.value, issues: null, declared: later.nodosumDeclared }
+        : toValidationResult(later, root),
     (error: unknown) => thrownToResult(root, error),
   )
 }

@@ -209,9 +209,9 @@ export class Claims {
     const denial = request.type === 'pull' && this.#deps.peers.denial(from)
     if (denial) throw denial
     this.#deps.checkAbsence()
-    return request.type === 'pull'
-      ? this.#onPull(request, from)
-      : await this.#onPrepare(request, from)
+    if (request.type !== 'pull') return await this.#onPrepare(request, from)
+    const page = this.#onPull(request, from)
+    return { ...page, values: await this.#deps.handover.declared(page.values) }
   }
 
   async #check(peer: Peer): Promise<void> {

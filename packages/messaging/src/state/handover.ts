@@ -1,6 +1,6 @@
 import { isNodosumError, type NodeId } from '@nodosum/kernel'
-import { LogThrottle } from '@nodosum/kernel/internal'
-import { declaredNow } from '../base/declared-fields.ts'
+import { LogThrottle, within } from '@nodosum/kernel/internal'
+import { declaredLater, declaredNow } from '../base/declared-fields.ts'
 import { type Schema, validate } from '../base/standard-schema.ts'
 import { rendezvousOwner } from '../routing/rendezvous.ts'
 import type { Entry, EntryTable } from './entry-table.ts'
@@ -19,6 +19,8 @@ const pageScansMax = 20_000
 const urgentShare = 1 / 4
 /** Precedes a flattened value. No CBOR starts with it, so a node that cannot rebuild the value loads it. */
 const flatMark = 0xff
+/** How long values wait for an async schema. A closing node gives up after 5 s without progress, and would lose them. */
+const schemaTimeoutMs = 2_000
 const warnIntervalMs = 10_000
 /** Stands for the methods of an application without a contract. */
 const untyped = [[null, { kind: 'request' }]] as const
@@ -32,8 +34,8 @@ export class Handover {
   readonly #table: EntryTable
   readonly #counters: StateCounters
   readonly #schema: Schema | undefined
-  /** A page cannot wait for an async schema, and the rate limiter's schema takes each value for a received one. */
-  #sendsWhole: boolean
+  /** Set once the schema has returned a promise. Its fields are then stripped after encoding. */
+  #isAsync = false
   readonly #warnings = new LogThrottle(warnIntervalMs)
 
   constructor(
@@ -47,7 +49,6 @@ export class Handover {
     this.#table = table
     this.#counters = counters
     this.#schema = schema
-    this.#sendsWhole = isRateLimit(schema)
   }
 
   /** The size limit of a value; 0 without handover. */
@@ -107,6 +108,24 @@ export class Handover {
     return { ...page, isLast: false }
   }
 
+  /** Strips what an async schema does not declare. `give` cannot wait for it, because entries must leave the table at once. */
+  async declared(values: readonly PageValue[]): Promise<readonly PageValue[]> {
+    if (!this.#isAsync || values.length === 0) return values
+    const stripped = [...values]
+    const stripping = values.map(async (packed, at) => {
+      const [key, bytes, , ...time] = packed
+      const data = this.#decode(packed)
+      const declared = await declaredLater(this.#schema as Schema, data)
+      const encoded = declared === data ? null : this.#bytesOf(declared)
+      // The page has room for no more than the whole value.
+      if (encoded !== null && encoded.bytes.length <= bytes.length)
+        stripped[at] = [key, encoded.bytes, encoded.cbor, ...time]
+    })
+    const { scheduler } = this.#host.environment
+    await within(scheduler, schemaTimeoutMs, Promise.allSettled(stripping))
+    return [...stripped]
+  }
+
   /** Removes an entry for a peer, and returns its value if that can be sent. */
   #remove(entry: Entry, bytesMax: number, denial: string | null): PageValue | undefined {
     if (bytesMax === 0) return void this.#table.invalidate(entry)
@@ -145,12 +164,15 @@ export class Handover {
   }
 
   /** Encodes the value of a loan, if it can be sent. */
-  pack(key: string, value: unknown): { value?: PageValue } {
+  async pack(key: string, value: unknown): Promise<{ value?: PageValue }> {
     if (this.#schema === undefined) return {}
     const packed = this.#encode({ key, value, expiresAtMs: 0 }, this.bytesMax)
-    if (typeof packed !== 'string') return { value: [key, packed[1], packed[2]] }
-    this.lose(1, packed)
-    return {}
+    if (typeof packed === 'string') {
+      this.lose(1, packed)
+      return {}
+    }
+    const [declared] = await this.declared([[key, packed[1], packed[2]]])
+    return { value: declared as PageValue }
   }
 
   /** Returns null if there is no valid value. */
@@ -158,12 +180,7 @@ export class Handover {
     if (packed === undefined || this.#schema === undefined) return null
     let decoded: unknown
     try {
-      const [, bytes, cbor] = packed
-      const isFlat = cbor && bytes[0] === flatMark
-      // Copied, because binary values would otherwise retain the whole page.
-      const copy = new Uint8Array(isFlat ? bytes.subarray(1) : bytes)
-      decoded = this.#host.environment.codec.decode(copy, cbor)
-      if (isFlat) decoded = unflatten(decoded)
+      decoded = this.#decode(packed)
     } catch {
       this.lose(1, `a value from ${peer} exceeds this node's payload limits`)
       return null
@@ -219,10 +236,11 @@ export class Handover {
 
   /** A value that this schema rejects may fit the peer's, which can be newer. */
   #declaredPart(value: unknown): unknown {
-    if (this.#sendsWhole) return value
     const schema = this.#schema as Schema
+    // The rate limiter's schema takes each value for a received one.
+    if (this.#isAsync || isRateLimit(schema)) return value
     const validation = validate(schema, value, 'value')
-    this.#sendsWhole = validation instanceof Promise
+    this.#isAsync = validation instanceof Promise
     if (validation instanceof Promise || validation.issues !== null) return value
     return declaredNow(schema, value, validation.value)
   }
@@ -232,16 +250,11 @@ export class Handover {
     { key, value, expiresAtMs }: Pick<Entry, 'key' | 'value' | 'expiresAtMs'>,
     bytesMax: number,
   ): PageValue | string {
-    const { codec } = this.#host.environment
     const notPlain = 'a value is not a valid payload: use plain objects, arrays, maps and sets'
     try {
-      const declared = this.#declaredPart(value)
-      const isFlat = needsFlattening(declared)
-      const prepared = codec.prepare(isFlat ? flatten(declared) : declared)
-      // The next owner's handlers would get an object without its methods.
-      if (codec.isConverted(prepared)) return notPlain
-      const { bytes: encoded, cbor } = codec.take(prepared, 'value')
-      const bytes = isFlat ? Buffer.concat([Uint8Array.of(flatMark), encoded]) : encoded
+      const encoded = this.#bytesOf(this.#declaredPart(value))
+      if (encoded === null) return notPlain
+      const { bytes, cbor } = encoded
       if (bytes.length <= bytesMax)
         return this.#table.expiry?.hasTtl
           ? [key, bytes, cbor, expiresAtMs - this.#host.environment.scheduler.nowMs()]
@@ -250,6 +263,24 @@ export class Handover {
       if (!isNodosumError(error, 'ERR_NODOSUM_MESSAGE_TOO_LARGE')) return notPlain
     }
     return `a value exceeds ${bytesMax} bytes (layers.streams.messageBytesMax)`
+  }
+
+  /** Returns null for a value with a class instance, which the next owner's handlers would get without its methods. */
+  #bytesOf(value: unknown): { bytes: Uint8Array; cbor: boolean } | null {
+    const { codec } = this.#host.environment
+    const isFlat = needsFlattening(value)
+    const prepared = codec.prepare(isFlat ? flatten(value) : value)
+    if (codec.isConverted(prepared)) return null
+    const { bytes, cbor } = codec.take(prepared, 'value')
+    return { bytes: isFlat ? Buffer.concat([Uint8Array.of(flatMark), bytes]) : bytes, cbor }
+  }
+
+  #decode([, bytes, cbor]: PageValue): unknown {
+    const isFlat = cbor && bytes[0] === flatMark
+    // Copied, because binary values would otherwise retain the whole page.
+    const copy = new Uint8Array(isFlat ? bytes.subarray(1) : bytes)
+    const decoded = this.#host.environment.codec.decode(copy, cbor)
+    return isFlat ? unflatten(decoded) : decoded
   }
 
   /** A handover reads or writes whole values, so the peer needs the right to call every method. */

@@ -131,7 +131,7 @@ export class Loans {
       if (isDiscarded || !isLoaded) entry.delete()
       settle = () => call.reject(error)
     }
-    const reply = { hasRun: true, ...(!entry.isDeleted && handover.pack(key, entry.value)) }
+    const reply = { hasRun: true, ...(!entry.isDeleted && (await handover.pack(key, entry.value))) }
     return { reply, settle }
   }
 
@@ -140,7 +140,7 @@ export class Loans {
     if (!handover.trusts(from)) throw new Error(`the access rules do not let ${from} use the state`)
     const peer = peers.processOf(from)
     await use(key, async (entry) => {
-      const lend = { type: 'lend', loan, key, ...handover.pack(key, entry.value) } as const
+      const lend = { type: 'lend', loan, key, ...(await handover.pack(key, entry.value)) } as const
       const { hasRun, value } = await this.#returnOf(peer, lend)
       if (!hasRun) return
       const returned = await handover.unpack(value)
