@@ -142,7 +142,7 @@ describe.each([
     await a.publish('y', 1)
     expect(await cluster.run(outcomes)).toEqual([gap, gap, 1])
     expect(warning.mock.calls.filter(([text]) => String(text).includes('missed: a'))).toEqual([
-      [expect.stringMatching(/ended 2 subscriptions.*pass onGap/), 'NodosumWarning'],
+      [expect.stringMatching(/ended 2 subscriptions.*subscribe and query again/), 'NodosumWarning'],
     ])
   })
 

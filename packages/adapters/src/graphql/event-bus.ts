@@ -164,7 +164,7 @@ function eventTopic(name: string, reporter: Reporter, narrow: (wanted: WantedLab
 
 function endedWarning({ reason, nodes }: Gap, count: number): string {
   const subscriptions = count === 1 ? '1 subscription' : `${count} subscriptions`
-  return `a gap (${reason}: ${nodes.join(', ')}) ended ${subscriptions}, and most clients do not subscribe again; pass onGap to keep subscriptions open`
+  return `a gap (${reason}: ${nodes.join(', ')}) ended ${subscriptions} with ERR_NODOSUM_TOPIC_GAP; their clients must subscribe and query again`
 }
 
 export function gapError(reason: string): NodosumError {

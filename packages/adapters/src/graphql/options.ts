@@ -8,7 +8,7 @@ export interface GraphqlOptions {
    */
   readonly name?: string | undefined
   /**
-   * Called when this node may have missed events; subscriptions then stay open. Default: they end with
+   * Called when this node may have missed events; subscriptions then stay open, so it must tell their clients. Default: they end with
    * `ERR_NODOSUM_TOPIC_GAP`, and a process warning says so. Most clients do not subscribe again by themselves.
    */
   readonly onGap?: ((gap: Gap) => unknown) | undefined
