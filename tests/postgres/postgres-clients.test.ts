@@ -405,6 +405,38 @@ it('stores no job of a nested transaction of Prisma 8 that rolls back in mid-cal
   expect(await rows()).toHaveLength(1)
 })
 
+it.each(['COMMIT', 'ROLLBACK'])(
+  'an enqueue that a %s of Prisma 8 interrupts at any point is never lost silently, nor stored outside the transaction',
+  async (end) => {
+    const library = await open('Prisma 8', { max: 1 })
+    const { pool } = await server()
+    const { node, depot } = await startDepot(await server(), await open('pg'))
+    onTestFinished(library.close)
+    const seen = new Set<string>()
+    for (let round = 0; round < 160; round++) {
+      let [outcome, transactionId] = [Promise.resolve(''), '']
+      const run = library.inTransaction(async (transaction) => {
+        const [row] = await runSql(transaction, 'SELECT txid_current()::text AS id')
+        transactionId = String(row?.id)
+        outcome = outcomeOf(node.enqueue(depot.plain, '', { transaction, ...later }))
+        for (let trip = 0; trip < round % 4; trip++) await runSql(transaction, 'SELECT 1 AS one')
+        for (let tick = 0; tick < round / 4; tick++) await Promise.resolve()
+        if (end === 'ROLLBACK') throw new Error('undone')
+      })
+      await (end === 'ROLLBACK' ? expect(run).rejects.toThrow('undone') : run)
+      const answer = await outcome
+      // The only connection has then run all statements of the call.
+      await runSql(library.client, 'SELECT 1 AS one')
+      const { rows } = await pool.query('DELETE FROM nodosum.messages RETURNING xmin::text')
+      const writers = rows.map(({ xmin }) => (xmin === transactionId ? 'inside' : 'outside'))
+      seen.add([answer, ...writers].join(' '))
+    }
+    // Prisma withholds the reply to a statement that was still running at the commit.
+    if (end === 'COMMIT') seen.delete(`${ended} inside`)
+    expect([...seen].sort()).toEqual(end === 'COMMIT' ? ['done inside', ended] : ['done', ended])
+  },
+)
+
 it('learns from a pg client when its transaction has ended', async () => {
   const library = await open('pg')
   onTestFinished(() => library.close())
