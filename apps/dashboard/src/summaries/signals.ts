@@ -1,7 +1,7 @@
 import type { History } from '@nodosum/admin/internal'
 import { count, duration, type Quantity, rate, share, text } from '../format/quantities.ts'
 
-const failureNote = 'failed requests and handler errors; omits interrupted jobs'
+const failureNote = 'includes handler errors; omits interrupted jobs'
 
 export interface SignalRow {
   readonly title: string
