@@ -4,7 +4,6 @@ import { isNodosumError, type Node } from 'nodosum'
 import { EventBus } from './graphql/event-bus.ts'
 import { EventIterator } from './graphql/event-iterator.ts'
 import type { GraphqlOptions } from './graphql/options.ts'
-import { checkYogaVersion } from './graphql/yoga-version.ts'
 
 export type { GraphqlOptions }
 
@@ -25,13 +24,12 @@ const overflowRetryMs = 100
 /**
  * Creates an event target for Yoga's `createPubSub`. Resolves once this node receives the cluster's events.
  *
- * @throws `CONFIG_INVALID`, also beside Yoga 4.0 to 5.1, and the errors of `node.subscribe`
+ * @throws `CONFIG_INVALID`, and the errors of `node.subscribe`
  */
 export async function createEventTarget(
   node: Node,
   options: GraphqlOptions = {},
 ): Promise<ClusterEventTarget> {
-  checkYogaVersion()
   const bus = await EventBus.open('createEventTarget', node, options)
   const iterators = new WeakMap<YogaListener, Map<string, EventIterator<unknown>>>()
   return {

@@ -1,4 +1,3 @@
-import { createRequire } from 'node:module'
 import { buildSchema, GraphQLError, parse, subscribe } from 'graphql-15'
 import { PubSubEngine, withFilter } from 'graphql-subscriptions-2'
 import { createTestCluster } from 'nodosum/testing'
@@ -41,20 +40,4 @@ it('delivers events and error codes with graphql 15 and the pub/sub of Yoga 3', 
   eventTarget.close()
   expect(await last).toBeInstanceOf(GraphQLError)
   expect(await last).toMatchObject({ extensions: { code: 'ERR_NODOSUM_SHUT_DOWN' } })
-})
-
-it.each([
-  ['3.9.1', true],
-  ['4.0.5', false],
-  ['5.1.1', false],
-  ['5.2.0', true],
-  ['5.10.0', true],
-  ['6.0.0', true],
-])('starts beside Yoga %s only if it survives a failing subscription', async (version, isSafe) => {
-  const manifest = createRequire(import.meta.url)('graphql-yoga/package.json')
-  using _ = vi.spyOn(manifest, 'version', 'get').mockReturnValue(version)
-  await using cluster = await createTestCluster({ nodes: ['a'], time: 'virtual' })
-  const opening = cluster.run(createEventTarget(cluster.node('a')))
-  if (isSafe) await opening
-  else await expect(opening).rejects.toThrow(`graphql-yoga ${version} ends the process`)
 })
