@@ -11,12 +11,19 @@ import { z } from 'zod'
 import { dto, NodosumModule } from '../src/nestjs.ts'
 import { realNode, start, testing } from './nest-apps.ts'
 
-/** Returns a class as TypeScript compiles it below ES2022: only decorators show its fields. */
+/** Returns a class as TypeScript compiles it. Below ES2022, only decorators show its fields. */
 function classOf(
   fields: Record<string, PropertyDecorator[]>,
   Base: new () => object = class {},
+  target: 'ES2021' | 'ES2022' = 'ES2022',
 ): new () => object {
-  class Dto extends Base {}
+  class Dto extends Base {
+    constructor() {
+      super()
+      if (target === 'ES2021') return
+      for (const name of Object.keys(fields)) Reflect.set(this, name, undefined)
+    }
+  }
   for (const [name, decorators] of Object.entries(fields))
     for (const decorate of decorators) decorate(Dto.prototype, name)
   return Dto
@@ -24,6 +31,7 @@ function classOf(
 
 const Card = classOf({ last: [Allow()] })
 const User = classOf({ name: [IsString()], cards: [ValidateNested(), Type(() => Card)] })
+const OldUser = classOf({ name: [IsString()] }, undefined, 'ES2021')
 const shopWith = (schema: Schema) =>
   contract('shop', {
     ask: request({ input: schema, output: z.unknown() }),
@@ -109,6 +117,7 @@ it.each<[string, new () => object, object, object?]>([
     { price: { cents: 250 } },
   ],
   ['what whitelist keeps', classOf({ id: [Allow()] }, Fields), { id: 1 }, { whitelist: true }],
+  ['what whitelist keeps below ES2022', OldUser, { name: 'a' }, { whitelist: true }],
   [
     'an exposed field',
     classOf({ id: [Expose(), typed] }),
@@ -126,6 +135,8 @@ it.each<[string, new () => object, object, object?]>([
 it.each<[string, new () => object, object?]>([
   ['with whitelist: false', User, { whitelist: false }],
   ['whose class shows no field', classOf({})],
+  ['whose class may have a field without a validator, below ES2022', OldUser],
+  ['whose class extends a mapped type', classOf({ id: [Allow()] }, OldUser)],
   ['whose transform reads every field', classOf({ all: from((all) => Object.keys(all)) })],
 ])('sends a value whole %s', async (_, type, options) => {
   const node = await start(testing({}))

@@ -21,8 +21,8 @@ const mayBeTransformedTwice = `if @Transform or @Expose has changed this instanc
  * Turns a DTO class into a schema. Nest's `ValidationPipe` checks the value, and the handler receives an
  * instance of the class. It needs class-validator and class-transformer.
  *
- * Fields that the class does not declare are neither sent nor stored, unless `whitelist` is false. Below the target
- * ES2022, a field needs a decorator or an initial value to count as declared.
+ * Fields that the class does not declare are neither sent nor stored, unless `whitelist` is false. Some classes
+ * do not show all their fields at run time, such as mapped types and those compiled below ES2022. They need `whitelist: true`.
  *
  * An instance may have been through a pipe already, so the sender rejects one that the class would change. It accepts
  * trimming, a change of case, a default, and text that becomes the date or number that it spells, if a second transform

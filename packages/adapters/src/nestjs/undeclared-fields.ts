@@ -19,8 +19,10 @@ interface ClassValidator {
 
 interface ClassFields {
   readonly validated: ReadonlySet<string>
-  /** The fields of a new instance. Below the target ES2022, they lack those without an initial value. */
+  /** The fields of a new instance. Below the target ES2022 and in mapped types, they lack those without an initial value. */
   readonly initial: Fields
+  /** Whether `initial` has every field, so that any other name is known to be undeclared. */
+  readonly isComplete: boolean
 }
 
 export interface Parsed {
@@ -102,7 +104,7 @@ export class DeclaredFieldsPipe extends ValidationPipe {
   /** Returns null if the class shows no declarations, as one that a transform builds, such as a decimal. */
   #declarationsOf(instance: Fields): ((name: string) => boolean) | null {
     const prototype: object = Object.getPrototypeOf(instance)
-    const { validated, initial } = this.#fieldsOf(prototype)
+    const { validated, initial, isComplete } = this.#fieldsOf(prototype)
     const isDecorated = (name: string): boolean =>
       validated.has(name) || Reflect.hasMetadata('design:type', prototype, name)
     const isDto =
@@ -115,7 +117,7 @@ export class DeclaredFieldsPipe extends ValidationPipe {
       if (name in prototype) return true
       // Removed by `@Exclude` or `whitelist`.
       if (instance[name] === undefined && initial[name] === undefined) return false
-      return isDecorated(name) || Object.hasOwn(initial, name)
+      return !isComplete || isDecorated(name) || Object.hasOwn(initial, name)
     }
   }
 
@@ -127,10 +129,14 @@ export class DeclaredFieldsPipe extends ValidationPipe {
         .getTargetValidationMetadatas(type, undefined, true, false)
       const validated = new Set(rules?.map(({ propertyName }) => propertyName))
       try {
-        return { validated, initial: new type() }
+        const initial = new type()
+        const isComplete =
+          Object.values(initial).includes(undefined) &&
+          validated.values().every((name) => name in initial)
+        return { validated, initial, isComplete }
       } catch {
         // Only a transform can have built an instance of a class that needs arguments.
-        return { validated, initial: {} }
+        return { validated, initial: {}, isComplete: false }
       }
     })
   }
