@@ -86,6 +86,8 @@ async function drainUntil(signal: NodeJS.Signals) {
   const developmentDirectory = mkdtempSync(join(tmpdir(), 'nodosum-cli-'))
   const shared = { developmentDirectory, logLevel: 'silent', admin: { port: 0 } } as const
   const cluster = await startCluster(1, shared)
+  // Otherwise b is the last node of stock, which the result names if b has not left yet.
+  cluster.nodes[0]?.application('stock').onRequest(() => 'unused')
   const options = { ...shared, cluster: 'shop', profile: 'development', nodeId: 'b' }
   const program = `import('nodosum').then(async ({ createNode }) => {
     const node = await createNode(${JSON.stringify(options)})
