@@ -138,7 +138,7 @@ function FailureNote({ failures, fromMs, toMs }: FailureNoteProps) {
     return (
       <svg class="over-charts" aria-hidden="true">
         <text x="100%" y="18" text-anchor="end">
-          no node failed in this period
+          no node failure on record
         </text>
       </svg>
     )
