@@ -142,6 +142,7 @@ export class Fleet {
       renewAndList: (self) => renew(self).then(rows),
       renewAlone: async () => {},
       closeAlone: async () => {},
+      checkCluster: async () => {},
       list: () => query(rows),
       prune: (ageMs) =>
         query(() => {

@@ -1,6 +1,6 @@
 // @module-tag ci
 
-import { contract, createJobClient, event, generateSecret, job } from 'nodosum'
+import { contract, createJobClient, event, generateSecret, job, topic } from 'nodosum'
 import pg from 'pg'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'
@@ -13,6 +13,7 @@ const postgres = onePostgres()
 
 const placed = event('placed', { payload: z.string() })
 const mail = contract('mail', { send: job({ on: placed }) })
+const news = contract('news', { said: topic({ payload: z.string() }) })
 const secret = generateSecret()
 const unknown = (cluster: string, known: string) => ({
   ...coded('CONFIG_INVALID'),
@@ -75,6 +76,17 @@ it('a client with a mistyped cluster stores nothing, also while no server runs',
     await transaction.query('SELECT 1')
   })
   expect(await stored()).toBe(0)
+})
+
+it('while no server runs, only a client with a mistyped cluster cannot publish', async () => {
+  const { start } = await database()
+  await using right = await start('shop', true)
+  await right.publish(news.said, {}, 'before the first server')
+  await (await start('shop')).close()
+  await using later = await start('shop', true)
+  await later.publish(news.said, {}, 'after the last server')
+  await using wrong = await start('shpo', true)
+  await expect(wrong.publish(news.said, {}, 'a')).rejects.toMatchObject(unknown('shpo', 'shop'))
 })
 
 it('clients work before the first server, beside another cluster, and while no server runs', async () => {

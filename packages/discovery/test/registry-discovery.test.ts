@@ -52,6 +52,7 @@ function setUp(seed = 1, latencyMs = 5) {
       renewAndList: (self, limit) => registry.renew(self).then(() => registry.list(limit)),
       renewAlone: () => expect.unreachable(),
       closeAlone: () => expect.unreachable(),
+      checkCluster: () => expect.unreachable(),
       prune: async (ageMs) => {
         if (mayNotDelete.has(id)) throw new Error('permission denied')
         for (const row of records()) if (row.ageMs > ageMs) rows.delete(row.bootId)

@@ -76,7 +76,7 @@ export class Handoff<Sender> {
     })
   }
 
-  /** Resolves when the write of this received job has ended. Undefined if none is under way. */
+  /** Resolves when the write of this received job has ended. Undefined if none is in progress. */
   arrivalOf(id: string): Promise<void> | undefined {
     return this.#arriving.get(id)?.catch(() => undefined)
   }

@@ -50,6 +50,8 @@ export interface NodeRegistry {
   renewAlone(record: AloneRecord): Promise<void>
   /** Like `close`, but leaves this record behind until it expires. @internal */
   closeAlone(record: AloneRecord): Promise<void>
+  /** Rejects with `CONFIG_INVALID` if only servers of other clusters have used the store. @internal */
+  checkCluster(): Promise<void>
   /** Deletes the records that are older than `ageMs`. */
   prune(ageMs: number): Promise<void>
   /** Deletes the record of this process, if it has one, within a bounded time. Further calls do nothing. */

@@ -367,11 +367,6 @@ const events = {
     levels: ['warn'],
     meaning: 'State per key could not be handed over, so its new owner loads it again.',
   },
-  'store.cluster_unknown': {
-    levels: ['warn'],
-    meaning:
-      "A job client's database lists only nodes of other clusters, so its `cluster` may be mistyped.",
-  },
   'store.damaged': {
     levels: ['error'],
     meaning: 'The job store was corrupt, and its file was renamed.',

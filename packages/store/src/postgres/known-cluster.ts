@@ -36,7 +36,7 @@ interface Scope {
 /** It asks the catalogue first, because a failed statement would abort a caller's transaction. */
 async function read(
   connection: PostgresConnection,
-  { schema, cluster }: Scope,
+  { schema, cluster }: Omit<Scope, 'hasKeys'>,
   client?: DatabaseClient,
 ): Promise<Reading> {
   const readable = await connection.run(
@@ -60,6 +60,23 @@ async function read(
     isEncrypted: rows.some(({ encrypted }) => String(encrypted) === 'true'),
     isKnown: rows.some(({ known }) => String(known) === 'true'),
   }
+}
+
+/** Before the first server has started, any name may be right. */
+function nameRefusal(cluster: string, { recorded, isKnown }: Reading): string | null {
+  if (isKnown || recorded.length === 0) return null
+  return `no server of the cluster ${cluster} has used this database, which knows only ${listNames(recorded)}: correct the option cluster, or start a server of ${cluster} first`
+}
+
+/** Resolves with false if no server of any cluster has started yet. @throws `CONFIG_INVALID` */
+export async function checkClusterName(
+  connection: PostgresConnection,
+  scope: Omit<Scope, 'hasKeys'>,
+): Promise<boolean> {
+  const reading = await read(connection, scope)
+  const refusal = nameRefusal(scope.cluster, reading)
+  if (refusal !== null) throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', refusal)
+  return reading.isKnown
 }
 
 /** The server that has started last decides on encryption, so that a rolling deploy can turn it on and off. */
@@ -148,14 +165,13 @@ export class ClientCheck {
     )
   }
 
-  #judge({ recorded, isKnown, isEncrypted }: Reading): void {
+  #judge(reading: Reading): void {
+    const { isKnown, isEncrypted } = reading
     const { cluster, hasKeys } = this.#scope
     this.#nextReadMs = isKnown && hasKeys ? Number.POSITIVE_INFINITY : performance.now() + recheckMs
-    // Before the first server has started, any name may be right.
-    if (!isKnown && recorded.length > 0)
-      this.#refusal = `no server of the cluster ${cluster} has used this database, which knows only ${listNames(recorded)}: correct the option cluster, or start a server of ${cluster} first`
-    else if (isEncrypted && !hasKeys)
-      this.#refusal = `the servers of the cluster ${cluster} encrypt their jobs, but this client has no payloadKeys: pass it the same payloadKeys`
-    else this.#refusal = null
+    this.#refusal =
+      isEncrypted && !hasKeys
+        ? `the servers of the cluster ${cluster} encrypt their jobs, but this client has no payloadKeys: pass it the same payloadKeys`
+        : nameRefusal(cluster, reading)
   }
 }

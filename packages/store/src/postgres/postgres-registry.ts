@@ -1,5 +1,6 @@
 import { type DatabaseClient, NodosumError } from '@nodosum/kernel'
 import type { NodeRegistration, NodeRegistry, RegisteredNode } from '@nodosum/kernel/internal'
+import { checkClusterName } from './known-cluster.ts'
 import { PostgresConnection } from './postgres-connection.ts'
 import { storeFailed } from './postgres-errors.ts'
 import { migrate, migrationIsOff, readSchema } from './postgres-migrations.ts'
@@ -23,6 +24,7 @@ export class PostgresRegistry implements NodeRegistry {
   readonly #table: string
   readonly #connection: PostgresConnection
   #lastRenewal: { readonly bootId: string; readonly settled: Promise<unknown> } | null = null
+  #isKnown = false
   #isClosed = false
 
   constructor(client: DatabaseClient, settings: RegistrySettings) {
@@ -63,6 +65,10 @@ export class PostgresRegistry implements NodeRegistry {
   async renewAlone({ bootId, nodeId, notes, backdatedMs, expiryMs }: AloneRecord): Promise<void> {
     const self = { bootId, nodeId, hosts: notes, port: 0, keyIds: ['alone'], isMember: false }
     await this.#renew(renewAloneSql(this.#table), self, backdatedMs, backdatedMs + expiryMs)
+  }
+
+  async checkCluster(): Promise<void> {
+    this.#isKnown ||= await checkClusterName(this.#connection, this.#settings)
   }
 
   /** Also deletes the rows of abandoned clusters, and those that a clock correction has left in the future. */
