@@ -9,11 +9,11 @@ const checkIntervalMs = 60_000
 /** The counters outlive their peer by at least five minutes, so that a scrape sees its last drops. */
 const absentChecksMax = 6
 
-/** The traffic with one peer, over all applications. Each attempt of a call counts. */
+/** The traffic with one peer, over all applications. Each attempt of a call counts, and each copy of a topic message. */
 export interface PeerTrafficSnapshot {
   readonly messagesSent: number
   readonly messagesReceived: number
-  /** Undelivered messages by error code, including broadcasts that could not be sent. */
+  /** Undelivered messages by error code, including broadcasts that could not be sent. Excludes topics. */
   readonly messagesDropped: Readonly<Record<string, number>>
   /** Includes streaming calls, as does `requestsReceived`. */
   readonly requestsSent: number

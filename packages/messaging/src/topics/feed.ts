@@ -72,6 +72,7 @@ export class Feed {
     this.stubs = new StubSender(deps.kept, scheduler, {
       send: (batch, onDropped) => this.#sendStubs(batch, onDropped),
       mayRead: ({ topic }) => topic.authorize(environment.access, 'subscribe', peer) === null,
+      fetched: () => this.countSent(),
     })
     lane.topicListener = this.stubs
   }
@@ -106,6 +107,12 @@ export class Feed {
   /** Writes a message directly to the session's buffer. Returns false if it must be queued instead. */
   offer(payload: EncodedPayload, prefix: Uint8Array): boolean {
     return this.queue.bytes === 0 && this.lane.offerCopy(payload, prefix, copySettings.marks)
+  }
+
+  /** Counts a message that the subscriber gets in full. A stub or notice is no message. */
+  countSent(): void {
+    const { peers } = this.#deps.environment
+    peers?.countMessage(this.peer.nodeId, this.#contract.application, 'messagesSent')
   }
 
   /** Records that access rules withheld a message of this topic. */

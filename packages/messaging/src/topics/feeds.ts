@@ -99,7 +99,7 @@ export class Feeds {
     includeSelf: boolean,
     isFlood: boolean,
   ): boolean {
-    const { access, self } = this.#deps.environment
+    const { access, self, peers } = this.#deps.environment
     let queued: QueuedMessage | undefined
     let route: Route | undefined
     let kept: KeptMessage | null | undefined
@@ -133,8 +133,10 @@ export class Feeds {
         } else {
           topic.dropped('ERR_NODOSUM_BACKPRESSURE', peer.nodeId)
           queue.addGap()
+          continue
         }
       }
+      if (peers !== null) feed.countSent()
     }
     return isBehind
   }
@@ -160,6 +162,7 @@ export class Feeds {
         }
         // A subscriber that denies the message still gets it, so that it audits the attempt and reports a gap.
         const isDenied = peer.denied.includes(topic.id)
+        feed.countSent()
         const outcome = await feed.confirmed.confirm(queued)
         if ('code' in outcome)
           return { peer, code: outcome.code as ErrorCode, hasLostSession: !feed.lane.hasSession }

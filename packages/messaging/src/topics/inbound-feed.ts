@@ -96,6 +96,7 @@ export class InboundFeed {
     const caller = this.#caller
     if (isGap) this.#subscriber.reportToAll('missed', caller.nodeId, this.#lane.name)
     else if (isDenial) subscriptions?.report('denied', caller.nodeId)
+    else this.#countReceived()
     if (key === undefined || subscriptions === undefined) return this.#delivered(sequence)
 
     const { turn } = this.#environment
@@ -215,10 +216,16 @@ export class InboundFeed {
     const subscriptions = this.#subscriptionsOf(envelope)
     const key = subscriptions?.keys.read(reader, bytes)
     if (reader.failed) this.#subscriber.reportToAll('missed', this.#caller.nodeId, this.#lane.name)
+    else this.#countReceived()
     if (reader.failed || key === undefined || subscriptions === undefined) return null
     this.#environment.turn.begin()
     const payload = payloadView(bytes, reader.offset, bytes.length)
     return this.#receive(subscriptions, key, sequence, envelope, bits, payload)
+  }
+
+  /** Also counts a message that no subscription wants, as its publisher does. */
+  #countReceived(): void {
+    this.#environment.peers?.countMessage(this.#caller.nodeId, this.#lane.name, 'messagesReceived')
   }
 
   #createOrigin({ handlers }: Topic): Origin {

@@ -36,17 +36,17 @@ function byApplication(
 export const peerMetrics: readonly Metric[] = [
   peerCounter(
     'nodosum_peer_messages_sent_total',
-    'Messages and job attempts sent to one peer. Excludes topics.',
+    'Messages, topic messages and job attempts sent to one peer.',
     ({ messagesSent }) => single(messagesSent),
   ),
   peerCounter(
     'nodosum_peer_messages_received_total',
-    'Messages and job attempts received from one peer. Excludes topics.',
+    'Messages, topic messages and job attempts received from one peer.',
     ({ messagesReceived }) => single(messagesReceived),
   ),
   peerCounter(
     'nodosum_peer_messages_dropped_total',
-    'Accepted messages that were not delivered to one peer, by error code.',
+    'Accepted messages that were not delivered to one peer, by error code. Excludes topics.',
     ({ messagesDropped }) => by('reason', { ...droppedFromStart, ...byReason(messagesDropped) }),
     ['reason'],
   ),
@@ -62,13 +62,13 @@ export const peerMetrics: readonly Metric[] = [
   ),
   peerCounter(
     'nodosum_application_peer_messages_sent_total',
-    'Messages and job attempts sent to one peer, for up to 16 applications. Excludes topics.',
+    'Messages, topic messages and job attempts sent to one peer, for up to 16 applications.',
     byApplication('messagesSent'),
     ['application'],
   ),
   peerCounter(
     'nodosum_application_peer_messages_received_total',
-    'Messages and job attempts received from one peer, for up to 16 applications. Excludes topics.',
+    'Messages, topic messages and job attempts received from one peer, for up to 16 applications.',
     byApplication('messagesReceived'),
     ['application'],
   ),

@@ -23,6 +23,8 @@ interface StubFeed {
   send(batch: Uint8Array, onDropped: () => void): void
   /** Asks the access rules, which may have changed since the stub. */
   mayRead(message: KeptMessage): boolean
+  /** A message that the subscriber has asked for is being sent. */
+  fetched(): void
 }
 
 /** Sends stubs in the place of the messages that one subscriber's filter does not match, and answers its fetches. */
@@ -153,7 +155,10 @@ export class StubSender implements TopicLaneListener {
     if (!fitsFrame(payload.bytes.length, prefix, channel.sizeLimit({ isControl: true }).bytesMax))
       return refuse('ERR_NODOSUM_MESSAGE_TOO_LARGE')
     const bits = envelopeBit.headers | (payload.cbor ? envelopeBit.cbor : 0)
-    const send = (): void => respond(Uint8Array.of(bits), prefix, payload.bytes)
+    const send = (): void => {
+      this.#feed.fetched()
+      respond(Uint8Array.of(bits), prefix, payload.bytes)
+    }
     if (channel.replies.hasCapacity(topicsApplication, bytes)) return send()
     const wait = new AbortController()
     this.#delayed.add(wait)
