@@ -59,9 +59,13 @@ export class RunbookCluster {
     return node
   }
 
+  /** Restarts the node if it is running in this process. */
   async startNode(nodeId: string, options: Partial<NodeOptions> = {}): Promise<Node> {
+    await this.#nodes.get(nodeId)?.close()
     const node = await createNode({
       ...optionsOf(nodeId, this.#ports),
+      // A fallback to QUIC would end the fault that resets TCP connections.
+      transport: 'h2',
       logger: quiet,
       ...options,
     })

@@ -5,6 +5,8 @@ import { parseClusterName, parseNodeId } from '@nodosum/kernel'
 import { issueNodeCertificate } from '@nodosum/security'
 import { PermanentError } from 'nodosum'
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import { patienceMs } from '../../tools/test-support/src/patience.ts'
+import { output } from './nodosum-command.ts'
 import { RunbookCluster, repeat } from './runbook-cluster.ts'
 import { commandsOf, partOf, readPage } from './runbook-pages.ts'
 import { handlersMax, stock } from './stock.ts'
@@ -167,9 +169,61 @@ it('the cause is unknown', async () => {
   await expectCommands(page.split('## Inspecting a cluster')[1] ?? '')
 })
 
-it('connections are unstable: the commands run, without injecting the fault', async () => {
+/** Returns how many connections of a node have ended for a cause, as the runbook's command prints it. */
+async function endedBy(cause: string, nodeId: string): Promise<number> {
+  const [command] = commandsOf(partOf('NodosumConnectionChurn', 'Diagnose'))
+  const { text } = await output(command?.words ?? '')
+  return Number(new RegExp(`^${nodeId} +${cause} +(\\d+)$`, 'm').exec(text)?.[1] ?? 0)
+}
+
+async function expectChurn(cause: string, nodeId: string): Promise<void> {
+  expect(partOf('NodosumConnectionChurn', 'Diagnose')).toContain(cause)
+  const before = await endedBy(cause, nodeId)
+  await expect.poll(() => endedBy(cause, nodeId)).toBeGreaterThan(before + 3)
+}
+
+it('connections are reset again and again', async () => {
+  const cause = 'ERR_NODOSUM_CONNECTION_LOST'
+  const failures: unknown[] = []
+  const caller = cluster.node('shop-1')
+  await using _ = repeat(1, () =>
+    caller
+      .request(stock.count, 'tea', { to: 'shop-2', timeoutMs: patienceMs })
+      .catch((error: unknown) => failures.push(error)),
+  )
+  await cluster.trouble('resetting')
+  await expectChurn(cause, 'shop-1')
+  await expectChurn(cause, 'shop-2')
   await diagnose('NodosumConnectionChurn')
+  await cluster.trouble('none')
   await verify('NodosumConnectionChurn')
+  const lasting = /^shop-1 +shop-2 +h2 +active +([3-9]|\d\d) s /m
+  await expect.poll(async () => (await output('connections')).text).toMatch(lasting)
+  // The runbook says that calls are not lost.
+  expect(failures).toEqual([])
+})
+
+it('a limit closes connections again and again', async () => {
+  const peers = ['shop-1', 'shop-3']
+  for (const peer of peers)
+    cluster
+      .node(peer)
+      .application('echo')
+      .onRequest(() => null)
+  const callPeers = async (): Promise<void> => {
+    for (const peer of peers) await cluster.node('shop-4').application('echo').request(peer, null)
+  }
+  await cluster.startNode('shop-4', { layers: { pool: { connectionsMax: 1 } } })
+  {
+    await using _ = repeat(1, callPeers)
+    await expectChurn('connectionsMax', 'shop-4')
+  }
+  await cluster.startNode('shop-4')
+  await callPeers()
+  await verify('NodosumConnectionChurn')
+  const { text } = await output('connections --node shop-4')
+  expect(text).toMatch(/^shop-4 +shop-1 /m)
+  expect(text).not.toContain('connectionsMax')
 })
 
 it('a process is killed with unconfirmed messages', async () => {

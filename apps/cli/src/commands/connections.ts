@@ -14,6 +14,7 @@ export function connections(program: Command): void {
     part: 'connections',
     head: ['PEER', 'TRANSPORT', 'STATE', 'AGE', 'IDLE', 'RTT', 'LOST', 'UNSENT', 'PROBLEM'],
     rows: (part) => [...unreachable(part), ...connected(part), ...throughHubs(part)],
+    below: { head: ['ENDED OR FAILED BY', 'SINCE START'], rows: ended },
     none: 'No open connections. Idle connections close and reopen on demand.',
   })
 }
@@ -29,6 +30,18 @@ function unreachable({ breakers, hubs }: Connections): readonly DetailRow[] {
       const cells = [peer, '', paint('red', 'broken'), '', '', '', '', '', problem]
       return { weight: Number.POSITIVE_INFINITY, cells }
     })
+}
+
+/** A connection that breaks is replaced at once, or on demand, so the list of open ones does not show churn. */
+function ended({ errors, counters }: Connections): readonly DetailRow[] {
+  const causes = {
+    ...errors,
+    connectionsMax: counters.closedForRoom,
+    idleTimeoutMs: counters.closedIdle,
+  }
+  return Object.entries(causes)
+    .filter(([, count]) => count > 0)
+    .map(([cause, count]) => ({ weight: count, cells: [cause, String(count)] }))
 }
 
 /** A session through a hub has no connection of its own to measure. */
