@@ -42,8 +42,12 @@ const rank = z.enum(['P0', 'P1', 'P2', 'P3'])
 const ids = z.array(z.string()).min(1)
 const described = { condition: z.string().min(1), note: z.string().optional() }
 
+const prioritySchema = z
+  .strictObject({ rank, item: z.string().min(1), rows: names, tests: names })
+  .refine(({ rows, tests }) => rows.length + tests.length > 0, 'needs rows or tests')
+
 const ledgerSchema: z.ZodType<Ledger> = z.strictObject({
-  priorities: z.array(z.strictObject({ rank, item: z.string().min(1), rows: ids })).default([]),
+  priorities: z.array(prioritySchema).default([]),
   signOff: z.array(
     z.union([
       z.strictObject({ ...described, rank, share: z.number().positive().max(1).default(1) }),
@@ -84,6 +88,10 @@ export function readinessProblems(tree: SourceTree): Problem[] {
       report(`${row.id}: ${row.where} does not exist`)
     }
     for (const missing of missingEvidence(tree, row)) report(`${row.id}: ${missing}`)
+  }
+  for (const { item, tests } of parsed.data.priorities) {
+    for (const missing of tests.flatMap((file) => testFileProblem(tree, file) ?? []))
+      report(`"${item}": ${missing}`)
   }
   for (const message of signOffProblems(parsed.data)) report(message)
   const page = tree.files.includes(ledgerPage) ? tree.read(ledgerPage) : ''
@@ -166,12 +174,13 @@ export function renderLedger(ledger: Ledger): string {
     '',
     '## Priorities',
     '',
-    '| rank | item | requirements | status |',
+    '| rank | item | rests on | status |',
     '| --- | --- | --- | --- |',
     ...ledger.priorities.map((one) => {
       const lacking = unfinished(ledger, one.rows)
       const status = lacking.length === 0 ? 'complete' : `lacks ${lacking.join(', ')}`
-      return `| ${one.rank} | ${cell(one.item)} | ${one.rows.join(', ')} | ${status} |`
+      const basis = [...one.rows, ...one.tests.map((file) => `\`${file}\``)]
+      return `| ${one.rank} | ${cell(one.item)} | ${basis.join(', ')} | ${status} |`
     }),
     '',
     '## Requirements',

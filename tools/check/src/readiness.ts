@@ -32,7 +32,9 @@ writeFileSync(readme, renderReadme(readFileSync(readme, 'utf8'), ledger))
 const problems = readinessProblems(new SourceTree(root)).map(formatProblem)
 
 const threats = readThreats(new SourceTree(root)).flatMap((attacker) => attacker.threats)
-const cited = [...new Set([...rows, ...threats].flatMap(({ tests }) => tests))]
+const cited = [
+  ...new Set([...rows, ...ledger.priorities, ...threats].flatMap(({ tests }) => tests)),
+]
 const scratch = mkdtempSync(join(tmpdir(), 'nodosum-readiness-'))
 if (values.run) {
   const report = join(scratch, 'vitest.json')

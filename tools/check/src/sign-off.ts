@@ -5,6 +5,8 @@ interface Priority {
   readonly rank: string
   readonly item: string
   readonly rows: readonly string[]
+  /** Takes the place of `rows` for an item that asks less than its nearest row. */
+  readonly tests: readonly string[]
 }
 
 /** A condition for calling the system production ready. */

@@ -98,6 +98,20 @@ describe('the readiness ledger', () => {
     expect(page).toContain(`| ready | ${status} |`)
   })
 
+  it.each([
+    ['tests: [packages/a/test/a.test.ts]', 0],
+    ['tests: [packages/a/test/b.test.ts]', 1],
+    ['tests: []', 1],
+  ])('finds in a priority with %s %i problems', (basis, count) => {
+    const yaml = `{ priorities: [{ rank: P0, item: a, ${basis} }], signOff: [], requirements: [] }`
+    const tree = fixtureTree({
+      'packages/a/test/a.test.ts': "it('works', () => {})\n",
+      'docs/readiness.yaml': yaml,
+    })
+    const found = readinessProblems(tree).filter(({ file }) => file === 'docs/readiness.yaml')
+    expect(found).toHaveLength(count)
+  })
+
   it('rejects a duplicate id and an outdated page', () => {
     expect(problems(row('  status: open\n') + row('  status: open\n'))).toHaveLength(1)
     const stale = fixtureTree({
