@@ -52,7 +52,7 @@ function chooseSchema(found: string[], named: string | undefined, database: stri
   if (found.length === 0)
     throw new Failure(
       'unavailable',
-      `The database ${database} has no current Nodosum tables, and the CLI creates none. Check DATABASE_URL or PGDATABASE, or start a node first`,
+      `The database "${database}" has no current Nodosum tables, and the CLI creates none. Check DATABASE_URL or PGDATABASE, or start a node first`,
     )
   const schema = named ?? (found.length === 1 ? found[0] : undefined)
   if (schema !== undefined && found.includes(schema)) return schema
@@ -61,7 +61,7 @@ function chooseSchema(found: string[], named: string | undefined, database: stri
 
 function chooseCluster(found: string[], named: string | undefined, database: string): string {
   if (found.length === 0) {
-    printNotice(`The database ${database} has no nodes, jobs or schedules of any cluster`)
+    printNotice(`The database "${database}" has no nodes, jobs or schedules of any cluster`)
     // Any name gives the same empty results.
     return named ?? 'unknown'
   }
@@ -73,7 +73,7 @@ function chooseCluster(found: string[], named: string | undefined, database: str
       : `nothing of the cluster ${cluster}.${didYouMean(cluster, found)}`
   throw new Failure(
     'usage',
-    `The database ${database} has ${problem} Pass --cluster with one of these: ${found.join(', ')}`,
+    `The database "${database}" has ${problem} Pass --cluster with one of these: ${found.join(', ')}`,
   )
 }
 
