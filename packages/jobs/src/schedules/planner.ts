@@ -127,7 +127,7 @@ export class Planner {
       after.isPaused || after.timing === null
         ? pollIntervalMs
         : ticksOf(after.timing)(after.cursorMs) - this.#wallMs()
-    this.#report(this.#problemOf(after, Math.max(-dueInMs, this.#skippingMs(after))))
+    this.#report(this.#problemOf(after, Math.max(-dueInMs, this.#skippingMs(after))), after)
     if (dueInMs > 0 && active.length === after.unfinished.length)
       return Math.min(pollIntervalMs, dueInMs)
     // A tick is waiting for an earlier one. Poll quickly at first, so that a backlog of short runs clears.
@@ -197,7 +197,7 @@ export class Planner {
 
   #problemOf({ isPaused, cursorMs, last, unfinished }: State, lateMs: number): string | null {
     if (isPaused) return null
-    const failing = [...this.#jobs.values()].find(({ problem }) => problem !== null)
+    const failing = this.#failingJob()
     if (failing !== undefined) return failing.problem
     if (last?.outcome === 'failed')
       return `had its last tick dead-lettered: ${last.error === null ? 'it expired' : 'its error is in the list of schedules'}`
@@ -210,10 +210,19 @@ export class Planner {
     return `is ${Math.round(lateMs / 1_000)} s behind, waiting for job ${jobIdOf(this.#definition.name, unfinished[0])}`
   }
 
-  #report(problem: string | null): void {
+  #failingJob(): TrackedJob | undefined {
+    return this.#jobs.values().find(({ problem }) => problem !== null)
+  }
+
+  #report(problem: string | null, { last }: State): void {
     const { name } = this.#definition
     this.problem = problem === null ? null : `${name} ${problem}`
-    if (problem === null || !this.#mayWarn('failing')) return
+    // A dead tick stays a problem until the next one. A further log line would read as another failure.
+    const isOldNews =
+      last?.outcome === 'failed' &&
+      this.#failingJob() === undefined &&
+      this.#wallMs() - last.finishedMs >= warningIntervalMs
+    if (problem === null || isOldNews || !this.#mayWarn('failing')) return
     this.#dependencies.logger.warn(
       { event: 'schedule.failing', schedule: name },
       `schedule ${this.problem}`,

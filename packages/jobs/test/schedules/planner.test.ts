@@ -233,6 +233,21 @@ describe('Planner', () => {
   })
 
   it.each([
+    [10_000, 1],
+    [-50_000, 0],
+  ])(
+    'keeps a tick that died at %i as a problem, and logs it %i times',
+    async (finishedMs, lines) => {
+      const rare = { everyMs: 86_400_000 }
+      const last = { plannedMs: finishedMs, finishedMs, outcome: 'failed', error: 'no' } as const
+      const { planner, advance, logger } = leading({ timing: rare }, { timing: rare, last })
+      await advance(300_000)
+      expect(planner.problem).toContain('had its last tick dead-lettered')
+      expect(logger.lines).toHaveLength(lines)
+    },
+  )
+
+  it.each([
     ['wait', 4_500],
     ['skip', 9_500],
   ] as const)('reports a hung run with overlap: %s after %i ms', async (overlap, toleratedMs) => {
