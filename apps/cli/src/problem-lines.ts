@@ -25,7 +25,7 @@ export function problemLines(
   const names = nodes.slice(0, namedNodesMax).map((node) => describeNode(node, report.nodes))
   const more = nodes.length > namedNodesMax ? ` and ${nodes.length - namedNodesMax} more` : ''
   const facts = [
-    ...(sinceMs == null ? [] : [`for ${ago(sinceMs, report.atMs)}`]),
+    ...(sinceMs == null ? [] : [`for at least ${ago(sinceMs, report.atMs)}`]),
     ...(isInTitle ? [] : [`on ${names.join(', ')}${more}`]),
   ]
   const mark = paint(colours[severity] ?? 'yellow', severity.padEnd(severityWidth))

@@ -82,7 +82,7 @@ test('lists a problem below the first line, and in JSON', async () => {
     .toMatchObject({
       code: 2,
       stdout: expect.stringMatching(
-        /^NODOSUM CRITICAL: .* \| members=2;.*\ncritical {2}No node accepts work {2}\(for \d+ \w+\)\n +Run "nodosum undrain shop-1".*\n.*\n +http:.*\/#nodes\n/,
+        /^NODOSUM CRITICAL: .* \| members=2;.*\ncritical {2}No node accepts work {2}\(for at least \d+ \w+\)\n +Run "nodosum undrain shop-1".*\n.*\n +http:.*\/#nodes\n/,
       ),
     })
   const { stdout } = await nodosum(['check', 'health', '--json', '--url', cluster.url])

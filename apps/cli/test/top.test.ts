@@ -106,7 +106,7 @@ test('a frame fits every terminal size, with many members and a long summary', a
       ),
     )
   expect(textAt(60)).toContain(
-    'major     Queue 11 is stuck  (for 5 min, on shop-7)\n          Stop its jobs.',
+    'major     Queue 11 is stuck  (for at least 5 min, on shop-7)\n          Stop its jobs.',
   )
   expect(textAt(24)).toMatch(/Queue 7 is stuck.*\n4 more: /)
   for (const width of [1, 20, 80, 300]) {

@@ -389,8 +389,8 @@ describe('the jobs view', () => {
     await page.getByRole('button', { name: 'Cancel…' }).click()
     expect(await accessibilityViolations()).toEqual([])
     expect(server.asked).toEqual([])
-    await page.getByRole('button', { name: 'Delete 2 jobs permanently' }).click()
-    await page.getByText('Deleted 1 job. Failed for 1 job. it is running').waitFor()
+    await page.getByRole('button', { name: 'Cancel 2 jobs' }).click()
+    await page.getByText('Cancelled 1 job. Failed for 1 job. it is running').waitFor()
     expect(server.asked).toEqual(['POST jobs/job-1/cancel'])
   })
 

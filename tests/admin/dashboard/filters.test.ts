@@ -78,7 +78,7 @@ it('withdraws a confirmation when a field or the selection changes, and goes bac
   )
   await page.getByLabel('Select all on this page').click()
   await button('Cancel…').click()
-  await button('Delete 2 jobs permanently').waitFor()
+  await button('Cancel 2 jobs').waitFor()
   await page.getByLabel('Select of globex').click()
   expect(await page.locator('.confirmation').count()).toBe(0)
 

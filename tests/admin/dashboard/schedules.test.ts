@@ -41,10 +41,10 @@ it('says that its headline leaves out the stored schedules of other pages', asyn
   for (let id = 10; id <= 30; id++)
     await node.jobs.setSchedule(mail.digest, 'a', { id: `tenant-${id}`, ...leapDay })
   await open()
-  await see('This covers only the 20 stored schedules listed below.')
+  await see('Only the 20 stored schedules listed below are included.')
   await node.jobs.removeSchedule(mail.digest, 'tenant-30')
   await press('Refresh')
-  await see('This covers all 20 stored schedules.')
+  await see('All 20 stored schedules are included.')
   expect(await page.getByText('covers only').count()).toBe(0)
 })
 

@@ -24,7 +24,7 @@ export function Account({ account }: { account: AccountTotals }) {
           <span class="unit">{'\u00a0in 15\u00a0min'}</span>
         </b>
         <small>{accountSummary(account)}</small>
-        <small>requests that timed out count as expired</small>
+        <small>requests that timed out count as expired; topics are not counted</small>
         <small>a job counts once, when its handler first returns or throws</small>
         <small>the totals drop a process 15&nbsp;min after it ends</small>
         {ended.length > 0 && <small>includes the last stats of {list(ended)}</small>}

@@ -127,7 +127,7 @@ function Row({ group, onToggle, ...shown }: RowProps) {
         <b>{queueName(group)}</b>
         <small>{letterErrorText(group)}</small>
         <details onToggle={({ currentTarget }) => setIsOpen(currentTarget.open)}>
-          <summary>Inspect, replay or delete</summary>
+          <summary>{shown.mayManageJobs ? 'Inspect, replay or delete' : 'Inspect'}</summary>
           {isOpen && <LetterActions {...{ group, ...shown }} />}
         </details>
       </td>

@@ -25,7 +25,7 @@ export function JobThroughput({ applications }: Pick<JobOverview, 'applications'
       <p>
         <b>{count(completed.at(-1) ?? 0)}</b> completed
         <small>
-          and {plural(failed.at(-1) ?? 0, 'attempt')} failed in the last minute, on running nodes
+          and {plural(failed.at(-1) ?? 0, 'attempt')} failed in the last minute, as recorded
         </small>
       </p>
     </div>

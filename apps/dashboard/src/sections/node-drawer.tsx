@@ -122,6 +122,7 @@ function Details({ member, report, timeline, session, isStale }: DetailsProps) {
             verb={action.title.split(' ')[0] ?? action.title}
             title={action.title}
             text={action.text}
+            done="The node has started it, and logs an error if it fails."
             act={() => act(name, action.name)}
           />
         ))}

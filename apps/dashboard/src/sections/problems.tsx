@@ -49,7 +49,10 @@ function Row({ problem, report, isStale }: Context & { problem: VerdictProblem }
       {sinceMs != null && (
         <p class="since">
           {!isStale && <span>{describeAge(problem, report.atMs - sinceMs)} </span>}
-          <small>since {moment(sinceMs, report.atMs)}</small>
+          <small>
+            since {moment(sinceMs, report.atMs)}
+            {problem.id !== 'failed' && ' or earlier'}
+          </small>
         </p>
       )}
       <p class="severity">
@@ -83,9 +86,9 @@ function Row({ problem, report, isStale }: Context & { problem: VerdictProblem }
   )
 }
 
-/** A node's failure is a moment; every other problem is a state that lasts. */
+/** A node's failure is a moment. Every other problem lasts, and may be older than the processes that report it. */
 function describeAge({ id }: VerdictProblem, ageMs: number): string {
-  return id === 'failed' ? `${text(age(ageMs))} ago` : `for ${text(age(ageMs))}`
+  return id === 'failed' ? `${text(age(ageMs))} ago` : `for ≥\u00a0${text(age(ageMs))}`
 }
 
 function AffectedNodes({ nodes }: { nodes: readonly string[] }) {

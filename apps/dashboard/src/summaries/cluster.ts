@@ -4,7 +4,7 @@ import { membersOf, presentOf } from '../cluster/members.ts'
 import { byName, list, plural } from '../format/names.ts'
 import { count } from '../format/quantities.ts'
 import type { jobStates } from '../live/jobs.ts'
-import { notCounting, queueName } from './jobs.ts'
+import { queueName } from './jobs.ts'
 
 const schedulePrefix = 'schedule.'
 const namesMax = 6
@@ -78,8 +78,7 @@ export function runningFacts(
   ].filter(({ text }) => text !== '')
 }
 
-function describeJobs(overview: JobOverview): string {
-  const { applications, missing, paused, stores } = overview
+function describeJobs({ applications, missing, paused, stores }: JobOverview): string {
   const pauses = paused?.map(queueName) ?? []
   const pause = pauses.length > 0 && `${named(pauses)} ${pauses.length === 1 ? 'is' : 'are'} paused`
   if (applications.length === 0) return pause || ''
@@ -99,11 +98,9 @@ function describeJobs(overview: JobOverview): string {
     ({ problem, countedAgoMs }) => problem !== null || countedAgoMs === null,
   )
   return [
-    [
-      ...pending,
-      `${count(completed)}\u00a0completed in the last 15\u00a0min`,
-      notCounting(overview),
-    ].join(', ') + gap,
+    [...pending, `${count(completed)}\u00a0recorded as completed in the last 15\u00a0min`].join(
+      ', ',
+    ) + gap,
     isOld && 'not every store has a current count',
     pause,
   ]

@@ -74,11 +74,6 @@ export function sum(values: readonly number[]): number {
   return values.reduce((total, value) => total + value, 0)
 }
 
-/** Each process counts its attempts in memory. This ends a sentence that adds them up. */
-export function notCounting({ outsiders }: Pick<JobOverview, 'outsiders'>): string {
-  return `not counting processes that have ended${outsiders ? ' or are outside the cluster' : ''}`
-}
-
 /** Returns the problems of all applications, the most urgent kind and then the largest first. @param countedMs when the jobs were counted */
 export function jobProblems(
   { applications, paused, outsiders }: JobOverview,
@@ -138,7 +133,7 @@ function* problemsOf(jobs: ApplicationJobs, countedMs: number): Generator<JobPro
       application,
       kind: 'failing',
       title: `Jobs of ${application} are failing`,
-      text: `failed ${count(failed)} of ${plural(failed + sum(jobs.completed), 'attempt')} that running nodes counted in the last 15\u00a0min.`,
+      text: `failed ${count(failed)} of ${plural(failed + sum(jobs.completed), 'attempt')} on record for the last 15\u00a0min.`,
     }
   }
   if (counts === null) return

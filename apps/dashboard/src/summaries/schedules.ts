@@ -104,10 +104,11 @@ export function schedulesLead(report: ScheduleReport, stored: ShownSchedules | n
 function coverage({ hasStoredSchedules }: ScheduleReport, stored: ShownSchedules | null): string {
   const listed = stored?.schedules.length ?? 0
   if (listed === 0)
-    return hasStoredSchedules === false || stored?.isAll ? '' : 'This covers no stored schedules.'
+    return hasStoredSchedules === false || stored?.isAll ? '' : 'Stored schedules are not included.'
   const some = listed === 1 ? 'stored schedule' : plural(listed, 'stored schedule')
-  if (!stored?.isAll) return `This covers only the ${some} listed below.`
-  return `This covers ${listed === 1 ? 'the only' : 'all'} ${some}.`
+  const included = listed === 1 ? 'is included' : 'are included'
+  if (!stored?.isAll) return `Only the ${some} listed below ${included}.`
+  return `${listed === 1 ? 'The only' : 'All'} ${some} ${included}.`
 }
 
 function findings(report: ScheduleReport, stored: ShownSchedules | null): Lead {

@@ -14,7 +14,6 @@ import {
   jobProblems,
   jobsTitle,
   missingNotice,
-  notCounting,
   queueName,
   stateOfProblem,
   storeNotices,
@@ -142,7 +141,7 @@ function Findings({
           </li>
         ))}
         {problems.length === 0 && completed + failed > 0 && (
-          <li>{`${plural(completed, 'job')} completed and ${plural(failed, 'attempt')} failed in the last 15\u00a0min, ${notCounting(overview)}.`}</li>
+          <li>{`On record for the last 15\u00a0min: ${plural(completed, 'job')} completed and ${plural(failed, 'attempt')} failed.`}</li>
         )}
       </ul>
       {more ?? pauses.more}

@@ -32,7 +32,7 @@ it.each<[string, Partial<Schedule>]>([
 it('names a schedule that the health checks call stuck', () => {
   const report = withStuckRuns(recordSchedules({}), [{ title: 'Schedule report is stuck' }])
   expect(schedulesLead(report).text).toBe(
-    'report has a run that is stuck. This covers no stored schedules.',
+    'report has a run that is stuck. Stored schedules are not included.',
   )
 })
 
@@ -59,7 +59,7 @@ it.each<[string, Partial<StoredSchedule>]>([
   ['acme cannot run, because its queue is paused', { method: 'welcome' }],
   ['Paused: acme', { method: 'welcome', isPaused: true }],
   ['The outcome of the last run is unknown', { lastRun: { ...run, state: 'unknown' } }],
-  ['no last run has failed. This covers the only stored schedule.', {}],
+  ['no last run has failed. The only stored schedule is included.', {}],
 ])('says "%s" of a stored schedule', (text, changes) => {
   const report = { ...recordSchedules({}), paused: [{ application: 'mail', method: 'welcome' }] }
   const stored = { schedules: [{ ...acme, ...changes }], isAll: true, atMs }
@@ -69,10 +69,14 @@ it.each<[string, Partial<StoredSchedule>]>([
 it('says which stored schedules it covers', () => {
   const report = { ...recordSchedules({}), hasStoredSchedules: true }
   const page = { schedules: [acme, acme], isAll: false, atMs }
-  expect(schedulesLead(report, page).text).toMatch(/only the 2.stored schedules listed below.$/)
-  expect(schedulesLead(report, { ...page, schedules: [] }).text).toContain('covers no stored')
-  expect(schedulesLead(report).text).toContain('covers no stored')
-  expect(schedulesLead({ ...report, hasStoredSchedules: false }).text).not.toContain('covers')
+  expect(schedulesLead(report, page).text).toMatch(
+    /Only the 2.stored schedules listed below are included.$/,
+  )
+  expect(schedulesLead(report, { ...page, schedules: [] }).text).toContain(
+    'Stored schedules are not included',
+  )
+  expect(schedulesLead(report).text).toContain('Stored schedules are not included')
+  expect(schedulesLead({ ...report, hasStoredSchedules: false }).text).not.toContain('included')
 })
 
 it('names the paused queue that makes a schedule overdue', () => {

@@ -146,7 +146,7 @@ describe('the summary of', () => {
     const facts = runningFacts({ ...well, applications, nodes } as typeof well, jobs)
     expect(facts.map(({ term, text }) => plain(`${term}: ${text}`))).toEqual([
       'Applications: catalog, notifications, payments and storefront',
-      'Jobs: 3 running, 9 completed in the last 15 min, not counting processes that have ended',
+      'Jobs: 3 running, 9 recorded as completed in the last 15 min',
       'Schedules: report',
       'Locks: at least 2 held',
       'Version: 2.14.0',

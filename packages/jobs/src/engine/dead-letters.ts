@@ -229,7 +229,7 @@ export class DeadLetters<Letter extends DeadLetterSummary> {
       pauseMs = (letters.length / perSecond) * 1_000
     }
     if (!dryRun && count > 0) {
-      logger.info({ event: 'message.replayed', count }, `requeued ${count} dead letters`)
+      logger.info({ event: 'message.replayed', count }, `requeued ${lettersText(count)}`)
     }
     return count
   }
@@ -252,7 +252,7 @@ export class DeadLetters<Letter extends DeadLetterSummary> {
       }
     }
     queue.wake()
-    if (count > 0) logger.warn({ event: 'message.purged', count }, `purged ${count} dead letters`)
+    if (count > 0) logger.warn({ event: 'message.purged', count }, `purged ${lettersText(count)}`)
     return count
   }
 }
@@ -346,4 +346,8 @@ async function writeAudit(
     isOneError,
   })
   await queue.audit.written({ action, outcome: 'allow', what, uri: null, nodeId: null, reason: '' })
+}
+
+function lettersText(count: number): string {
+  return count === 1 ? '1 dead letter' : `${count} dead letters`
 }

@@ -8,6 +8,8 @@ const retryVerbs: Partial<Record<Job['state'], string>> = {
   dead: 'Retry',
 }
 
+const pastTense = { Stop: 'Stopped', Delete: 'Deleted', Cancel: 'Cancelled' }
+
 export const keptNote =
   'If its method has a keepMs, a job stays listed as cancelled, with any kept payload, until it expires or is purged.'
 
@@ -31,9 +33,9 @@ export function JobActions({ jobs, state, action }: JobActionsProps) {
           ? `A stopped job is not retried. Its handler's signal aborts and its slot is freed, but code that ignores the signal runs on. ${keptNote}`
           : state === 'dead'
             ? 'This cannot be undone.'
-            : `This deletes jobs from the queue, and cannot be undone. ${keptNote}`,
-      verb: state === 'running' ? `Stop ${what}` : `Delete ${what} permanently`,
-      act: () => applyToEach(jobs, deleteJob, state === 'running' ? 'Stopped' : 'Deleted'),
+            : `This removes jobs from the queue, and cannot be undone. ${keptNote}`,
+      verb: verb === 'Delete' ? `Delete ${what} permanently` : `${verb} ${what}`,
+      act: () => applyToEach(jobs, deleteJob, pastTense[verb]),
     })
   const retry = () => action.run(() => applyToEach(jobs, retryJob, 'Requested a run of'))
   return (

@@ -17,7 +17,7 @@ export function JobErrors({ overview, view }: { overview: JobOverview; view: Vie
   const summary =
     errors.length === 0
       ? 'The nodes that responded have no error on record for the last 15\u00a0min.'
-      : 'The most frequent of the last 15\u00a0min, without those that a process counted before it ended. Errors that differ only in numbers or ids are one row.'
+      : 'The most frequent on record for the last 15\u00a0min. Errors that differ only in numbers or ids are one row.'
   return (
     <Section id="job-errors" title="Errors" summary={summary}>
       {overview.isRestricted && <Banner notice={restrictedNotice} />}

@@ -49,7 +49,8 @@ export function Queues({
       note={
         <>
           <p class="small soft">
-            Completed and failed attempts cover only the members that still run.
+            Each process records its attempts in its job store. A kill loses its last seconds, and a
+            store that no running node has is left out.
           </p>
           {search}
           <a href={jobsHash({ state: 'unfinished' })}>Browse all jobs</a>

@@ -16,8 +16,7 @@ export function RecentJobs({
   return (
     <div class="recent-jobs">
       <p>
-        <b>Recently completed.</b> The running nodes remember the last 20 jobs for 15&nbsp;min.{' '}
-        <KeepHint />
+        <b>Recently completed.</b> The last 20 jobs stay on record for 15&nbsp;min. <KeepHint />
       </p>
       <table>
         <thead>
