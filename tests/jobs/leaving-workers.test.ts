@@ -36,6 +36,7 @@ describe.each([true, false])(
       }
       const cluster = await createTestCluster({
         nodes: ['web', 'old', 'next'],
+        time: 'virtual',
         sharedStore,
         options: (id) => ({ applications: applicationsOf(id), tags: { copy: id } }),
       })
