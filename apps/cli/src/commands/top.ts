@@ -9,7 +9,7 @@ export function top(program: Command): void {
   adminCommand(program, {
     usage: 'top',
     description:
-      'Show live cluster status, busiest members first. Prints once if not in a terminal. For the backlog, use "jobs".',
+      'Show live cluster status, busiest members first. Prints once if not in a terminal, but --json keeps printing one report per line. For the backlog, use "jobs".',
     example: 'top --json | jq .signals.answeredPerS',
   }).action(async (flags: AdminFlags) => {
     const client = await createClient(flags)
