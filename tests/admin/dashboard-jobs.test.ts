@@ -304,7 +304,7 @@ it('finds, edits and removes a stored schedule, which keeps its payload and head
   expect(await page.getByText('Find its runs').first().getAttribute('href')).toBe('#jobs?find=20')
   await press('Remove…')
   await press('Remove permanently')
-  await see('Removed 20.')
+  await see('Removed 20.', 'Only the stored schedule listed below is included.')
 
   // The next read would take the row away, together with its form.
   await page.route(/stored-schedules\?/, (route) => route.abort())

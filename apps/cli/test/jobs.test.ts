@@ -49,7 +49,7 @@ afterAll(async () => {
 
 test("counts another node's jobs by default, as its metrics do", async () => {
   expect((await run()).stdout).toMatch(
-    /^APPLICATION +WAITING +DELAYED +RUNNING +RETRYING +DEAD +LONGEST WAIT\nshop +0 +2 +1 +0 +1\n$/,
+    /^APPLICATION +WAITING +DELAYED +RUNNING +RETRYING +DEAD +OLDEST READY\nshop +0 +2 +1 +0 +1\n$/,
   )
   await expect
     .poll(async () => (await fetch(`${sender.adminUrl}/metrics`)).text())

@@ -189,6 +189,15 @@ describe('events', () => {
     ])
   })
 
+  it('do not say that a member has joined when a new node finds it', async () => {
+    await cluster.pass(60)
+    cluster.add('d').emit('member.joined', 'b')
+    await cluster.pass(2)
+    const texts = (await watchOf('a').events()).map(({ text }) => text)
+    expect(texts).toEqual(expect.arrayContaining(['d joined', 'b is a member']))
+    expect(texts).not.toContain('b joined')
+  })
+
   it('keep a failure through the membership changes of a large deploy', async () => {
     work('a')
     await cluster.pass(1)

@@ -39,7 +39,9 @@ it.each([true, false])(
     if (!hasAdmin) next.service.close()
     const after = await report(hasAdmin ? 'd' : 'a')
     expect(after.verdict).toMatchObject({ level: 'well', next: [] })
-    expect(after.verdict.happened[0]?.text).toContain('c failed 6 s ago and was replaced by d')
+    expect(after.verdict.happened[0]?.text).toContain(
+      'c failed 6 s ago and was replaced by a newer process',
+    )
     expect(Object.keys(after.nodes).sort()).toEqual(['a', 'b', 'd'])
   },
 )

@@ -103,8 +103,8 @@ it.each(['its own', 'the same'])(
     await expect(call()).rejects.toMatchObject({ code: 'ERR_NODOSUM_REQUEST_TIMEOUT' })
     killed.kill('SIGKILL')
     await killed.ended
-    const next = await startPod(address === 'the same' ? port : 0)
-    await text('#now').toMatch(new RegExp(`${killed.id}.* was replaced.* by ${next.id}`))
+    await startPod(address === 'the same' ? port : 0)
+    await text('#now').toMatch(new RegExp(`${killed.id}.* was replaced by a newer process`))
     await text('h1').toBe('All 2 nodes are healthy')
     await text('#now').toMatch(/\d+ calls? failed or timed out/)
     await text('#account').toMatch(/^Unknown outcomes 0 in 15 min/)

@@ -44,7 +44,7 @@ export function countCommands(group: Command): void {
 
 async function count(flags: CountFlags): Promise<void> {
   const counts = await fetchCounts(flags)
-  const head = ['APPLICATION', ...jobStates.map((state) => state.toUpperCase()), 'LONGEST WAIT']
+  const head = ['APPLICATION', ...jobStates.map((state) => state.toUpperCase()), 'OLDEST READY']
   const rows = counts.applications.map((one) => [
     one.application,
     ...jobStates.map((state) => String(one[state])),

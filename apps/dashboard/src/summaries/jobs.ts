@@ -151,7 +151,7 @@ function* problemsOf(jobs: ApplicationJobs, countedMs: number): Generator<JobPro
       application,
       kind: 'backlog',
       title: `${application} has a backlog`,
-      text: `${waiting}; the oldest has waited ${text(age(waitedMs))}.`,
+      text: `${waiting}; the oldest has waited at least ${text(age(waitedMs))}.`,
     }
   }
   if (counts.dead > 0) {

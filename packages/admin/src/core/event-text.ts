@@ -27,16 +27,22 @@ const texts: Readonly<Record<string, ((peer: string) => string) | null>> = {
 /** Events that a node failure also triggers. The timeline shows only the failure itself. */
 const followOnEvents = /^(connection|session|dial)\./
 
+interface LoggedEvent {
+  readonly event: string
+  readonly level: string
+  readonly peer: string | null
+  readonly message: string
+  /** Whether the node that logged it has only just started. */
+  readonly isStarting: boolean
+}
+
 /**
  * Returns the timeline text of an event, or null to omit it. Warnings and errors are included unless they are
  * only a consequence of a member going down.
  */
-export function eventText(
-  event: string,
-  level: string,
-  peer: string | null,
-  message: string,
-): string | null {
+export function eventText({ event, level, peer, message, isStarting }: LoggedEvent): string | null {
+  // To a new node, every member seems to have just joined.
+  if (event === 'member.joined' && isStarting) return `${peer} is a member`
   const text = texts[event]
   if (text === undefined && (level === 'info' || followOnEvents.test(event))) return null
   return text == null || peer === null ? message : text(peer)

@@ -89,7 +89,9 @@ function describeLostWork(
   if (account.forgotten) gaps.add(pluralize(account.forgotten, 'former member'))
   // The samples do not say which node a call went to.
   const harm =
-    failures === 0 ? '' : `; ${pluralize(failures, 'call')} failed or timed out around that time`
+    failures === 0
+      ? ''
+      : `; ${pluralize(failures, 'call')} failed or timed out around that time, from any cause`
   if (gaps.size > 0)
     return `${moved}${harm}; the outcomes of calls from ${formatList([...gaps])} are unavailable`
   return moved + (harm || '; no call to it is known to be lost')
@@ -167,7 +169,8 @@ function findLongMissing(evidence: Evidence): readonly Finding[] {
 function describePastFailures(evidence: Evidence): readonly Finding[] {
   return (evidence.pastFailures ?? []).toReversed().map(({ member, failedAtMs, successor }) => {
     const { nodeId: node } = member
-    const outcome = successor === null ? 'needs no replacement' : `was replaced by ${successor}`
+    // After a deploy, nothing tells which of the new processes was meant for this one.
+    const outcome = successor === null ? 'needs no replacement' : 'was replaced by a newer process'
     // The finding names no node, because the report has no row to link to.
     const happened = `${node} ${processPrefix(node, member.process)}failed ${formatAgo(evidence.atMs - failedAtMs)} and ${outcome}${describeLostWork(evidence, node, failedAtMs)}`
     return { happened, isOver: true }

@@ -30,6 +30,9 @@ const statsCacheMs = 100
 /** The time between measurements grows by this for each connection, so a node's pings do not grow with the cluster. */
 const measureMsPerConnection = 500
 
+/** A node that has joined learns of the remaining members within this time. */
+const startingMs = 10_000
+
 /** Maximum age of a failed node's last report for it to count as the node's last response. */
 const detectionMs = 10_000
 
@@ -82,9 +85,11 @@ export class NodeRecorder {
       const by = source.nodeId
       // The peer of a handler failure is the caller, but the event is about this node.
       const isHandler = event === 'handler.failed' && fields?.application !== undefined
+      const eventMs = earlierMs ?? scheduler.wallMs()
+      const isStarting = source.node === null || eventMs - this.#startedAtMs < startingMs
       const plain = isHandler
         ? handlerFailureText(by, fields)
-        : eventText(event, level, peer, message)
+        : eventText({ event, level, peer, message, isStarting })
       if (plain === null) return
       // The event outlives the member's record.
       const text = withProcesses(plain, (name) =>
@@ -96,7 +101,7 @@ export class NodeRecorder {
         const last = `last response from ${node}`
         this.events.add({ atMs, event: 'connection.lost', level, by, node, text: last })
       }
-      this.events.add({ atMs: earlierMs ?? scheduler.wallMs(), event, level, by, node, text })
+      this.events.add({ atMs: eventMs, event, level, by, node, text })
     })
     this.#sampleNext()
   }

@@ -211,14 +211,15 @@ export class Executor<Call extends Envelope> {
     totals.completed += 1
     totals.failedInARow = 0
     state.activity.completed(message, call, startedMs)
+    const finishedMs = nowMs()
     if (call.features?.schedule) {
       const firstMs = Number(this.startedCall(attempt, call).runHistory?.firstStartedMs)
-      const durationMs = Math.max(0, nowMs() - firstMs)
-      const end = { state: 'completed', finishedMs: nowMs(), durationMs } as const
+      const durationMs = Math.max(0, finishedMs - firstMs)
+      const end = { state: 'completed', finishedMs, durationMs } as const
       await lease.renewDuring(message, completer.endRun(message, call, end))
     }
     if (kept === null) return void (await completer.ack(message, call))
-    const outcome = await lease.renewDuring(message, recorder.completed(kept))
+    const outcome = await lease.renewDuring(message, recorder.completed(kept, finishedMs))
     if (outcome === null)
       return await this.#rescuer.abandon(message, this.startedCall(attempt, call), {
         ...resultNotReceived,

@@ -88,9 +88,9 @@ export class Recorder {
    *
    * @returns null if this node is closing and could not get the result, which the job's next claimant still can
    */
-  async completed(attempt: KeptAttempt): Promise<EncodedStatus | null> {
+  async completed(attempt: KeptAttempt, finishedMs: number): Promise<EncodedStatus | null> {
     try {
-      return await this.#storeOutcome(attempt)
+      return await this.#storeOutcome(attempt, finishedMs)
     } finally {
       this.#holdResult(attempt, undefined)
     }
@@ -106,8 +106,8 @@ export class Recorder {
     else resultBytes.set(application, bytes)
   }
 
-  async #storeOutcome(attempt: KeptAttempt): Promise<EncodedStatus | null> {
-    const { store, state, workers, self, nowMs } = this.#dependencies
+  async #storeOutcome(attempt: KeptAttempt, finishedMs: number): Promise<EncodedStatus | null> {
+    const { store, state, workers, self } = this.#dependencies
     const { message, call, worker, startedMs, progress } = attempt
     const features = call.features as JobFeatures
     this.#end(attempt)
@@ -118,7 +118,7 @@ export class Recorder {
     const stored = { ...message, worker, startedMs, payloadBytes: message.payload.length }
     const job = jobOf({ ...stored, state: 'running', runAtMs: 0 }, call, self)
     const status = {
-      ...finishedStatus(job, features, 'completed', nowMs()),
+      ...finishedStatus(job, features, 'completed', finishedMs),
       ...progress,
       result: attempt.result,
     }

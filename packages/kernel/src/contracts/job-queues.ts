@@ -30,7 +30,7 @@ export type JobState = 'waiting' | 'delayed' | 'running' | 'retrying' | 'dead'
 /** The number of an application's jobs in each state. */
 export interface JobCounts extends Readonly<Record<JobState, number>> {
   readonly application: string
-  /** When the job that has waited longest became due, in Unix milliseconds. Null if none is waiting. */
+  /** When the job that has waited longest became due, or was released by its group's limit, in Unix milliseconds. Null if there is none. */
   readonly oldestDueMs: number | null
   /** @internal The absent nodes that waiting jobs are addressed to. A store does not set it. */
   readonly goneNodes?: readonly string[] | undefined

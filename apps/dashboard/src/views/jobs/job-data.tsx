@@ -77,7 +77,12 @@ export function JobPayload({ job }: { job: Job }) {
       ) : (
         <>
           <Json value={data.payload} />
-          <Terms rows={[['Target', JSON.stringify(data.to)], ...Object.entries(data.headers)]} />
+          <Terms
+            rows={[
+              ['Target', data.to == null ? 'any worker' : JSON.stringify(data.to)],
+              ...Object.entries(data.headers),
+            ]}
+          />
         </>
       )}
     </>

@@ -52,6 +52,9 @@ export function Queues({
             Each process records its attempts in its job store. A kill loses its last seconds, and a
             store that no running node has is left out.
           </p>
+          <p class="small soft">
+            A waiting job is ready from when its group's limit lets it start.
+          </p>
           {search}
           <a href={jobsHash({ state: 'unfinished' })}>Browse all jobs</a>
         </>
@@ -68,7 +71,7 @@ export function Queues({
                     {capital(state)}
                   </th>
                 ))}
-                <th class="number wide-only">Oldest waiting</th>
+                <th class="number wide-only">Oldest ready</th>
                 <th class="number wide-only">Completed, 1 min</th>
                 <th class="number wide-only">Failed, 1 min</th>
                 <th class="number wide-only">Attempts, 15 min</th>
@@ -134,7 +137,8 @@ function Row({ jobs, pauses, problems, countedMs }: RowProps) {
         <small>
           {workers === null ? 'internal' : plural(workers, 'worker')}
           <span class="narrow-only">
-            , {count(completed.at(-1) ?? 0)} completed in 1 min{oldest && <>, oldest {oldest}</>}
+            , {count(completed.at(-1) ?? 0)} completed in 1 min
+            {oldest && <>, oldest ready {oldest}</>}
           </span>
         </small>
       </td>

@@ -51,7 +51,7 @@ export function RecentJobs({
 export function KeepHint() {
   return (
     <span class="soft">
-      To keep a method's finished jobs for a day, declare it with{' '}
+      Only methods with a keepMs keep their finished jobs, as in{' '}
       <code>{'job({ keepMs: 86_400_000, keepPayload: true })'}</code>.
     </span>
   )

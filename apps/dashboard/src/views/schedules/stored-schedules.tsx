@@ -93,7 +93,9 @@ function List({ view, paused, onPage }: StoredSchedulesProps) {
   const { after, buttons } = usePages()
   const [pace, setPace] = useState<keyof typeof intervalsMs>('quiet')
   // The removed row goes with the next read, so it cannot keep its own outcome.
-  const [removedId, onRemoved] = useState<string | null>(null)
+  const [removed, setRemoved] = useState<readonly StoredSchedule[]>([])
+  const onRemoved = (schedule: StoredSchedule): void =>
+    setRemoved((all) => [...all.filter((one) => schedules.includes(one)), schedule])
   const polled = usePolled<StoredSchedulePage>(
     withQuery('stored-schedules', { application, method, search, after, limit: pageSize }),
     intervalsMs[pace],
@@ -103,9 +105,10 @@ function List({ view, paused, onPage }: StoredSchedulesProps) {
   const readMs = useMemo(() => view.report.atMs, [data])
   useEffect(() => {
     const isAll = !(application || method || search || after || next || data?.isRestricted)
-    onPage(data === null || error !== null ? null : { schedules, isAll, atMs: readMs })
+    const left = schedules.filter((one) => !removed.includes(one))
+    onPage(data === null || error !== null ? null : { schedules: left, isAll, atMs: readMs })
     setPace(schedules.some((one) => isBusy(one, readMs)) ? 'busy' : 'quiet')
-  }, [data, error])
+  }, [data, error, removed])
   if (error?.includes('requires a store that all nodes share'))
     return <p class="soft">Stored schedules require PostgreSQL, which this node does not use.</p>
   const none = view.query.size > 0 ? 'No stored schedule matches.' : 'No stored schedules.'
@@ -138,7 +141,9 @@ function List({ view, paused, onPage }: StoredSchedulesProps) {
           ))}
         </table>
       )}
-      <div role="status">{removedId !== null && <p class="outcome">Removed {removedId}.</p>}</div>
+      <div role="status">
+        {removed.length > 0 && <p class="outcome">Removed {removed.at(-1)?.id}.</p>}
+      </div>
       <p class="buttons">
         {buttons(next)}
         {atMs !== null && <span class="soft">As of {clock(atMs)}.</span>}
@@ -193,7 +198,7 @@ interface RowProps {
   readonly paused: ScheduleReport['paused']
   readonly readMs: number
   readonly reload: () => void
-  readonly onRemoved: (id: string) => void
+  readonly onRemoved: (schedule: StoredSchedule) => void
 }
 
 function Row({ schedule, view: { mayManageJobs, report }, reload, onRemoved, ...times }: RowProps) {
@@ -212,7 +217,7 @@ function Row({ schedule, view: { mayManageJobs, report }, reload, onRemoved, ...
       act: async () => {
         await call('POST', 'stored-schedules/remove', { application, method, id })
         setIsRemoved(true)
-        onRemoved(id)
+        onRemoved(schedule)
         return {}
       },
     })

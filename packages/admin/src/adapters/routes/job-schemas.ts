@@ -127,7 +127,9 @@ const byState = z.object({
   running: z.int(),
   retrying: z.int(),
   dead: z.int(),
-  oldestDueMs: at.nullable().describe('When the oldest waiting job became due'),
+  oldestDueMs: at
+    .nullable()
+    .describe("When the oldest waiting job became due, or was released by its group's limit"),
 })
 
 export const counts: z.ZodType<JobCounts> = byState.extend({ application: z.string() })
