@@ -61,8 +61,13 @@ export function testing({ imports = [], ...metadata }: ModuleMetadata): TestingM
 
 export async function start(builder: TestingModuleBuilder): Promise<NodosumNode> {
   const app = await builder.compile()
+  await app.init().catch(async (error: unknown) => {
+    // Nest 10 rejects with the error of the bootstrap once more.
+    await app.close().catch(() => undefined)
+    throw error
+  })
   onTestFinished(() => app.close())
-  return (await app.init()).get(NodosumNode)
+  return app.get(NodosumNode)
 }
 
 export async function send(node: NodosumNode, to: string): Promise<string> {
