@@ -124,11 +124,15 @@ test.for([...virtualStates, ...stuckStates])(
 
 test.for(realStates)('reports that $name, until it is fixed', async (state) => {
   hideLoad()
-  await using cluster = await startCluster(0, { logLevel: 'silent' })
+  await using cluster = await startCluster(0, {
+    logLevel: 'silent',
+    admin: { port: 0, tokens: { read: token } },
+  })
   const fix = await state.provoke((options) => cluster.add('a', options))
   const url = String((cluster.nodes[0] as Node).adminUrl)
   // A kept-alive connection could time out while the process is paused.
-  const get = (path: string) => fetch(url + path, { headers: { connection: 'close' } })
+  const headers = { connection: 'close', authorization: `Bearer ${token}` }
+  const get = (path: string) => fetch(url + path, { headers })
   const report = async () => (await (await get('/api/v1/cluster')).json()) as ClusterReport
   const eventually = { timeout: patienceMs, interval: 100 }
   try {
@@ -139,7 +143,7 @@ test.for(realStates)('reports that $name, until it is fixed', async (state) => {
     ruleTests.push(scrapes.toRuleTest(state.name, state.alert))
     if (state === realStates[0]) {
       await expect
-        .poll(() => nodosum(['check', '--url', url]), eventually)
+        .poll(() => nodosum(['check', '--url', url], { NODOSUM_TOKEN: token }), eventually)
         .toMatchObject({ code: 1, stdout: expect.stringContaining(state.remedy) })
     }
   } finally {
@@ -189,6 +193,8 @@ test('reports nothing for an idle cluster, delayed jobs, a few retries and a rol
     await cluster.run(cluster.node(id).close())
     await (id === 'c' ? expectQuiet(40_000) : scrape())
     await cluster.restart(id)
+    // Draining the only worker of an application is a problem.
+    work(cluster, id)
     await loaded()
     await expectQuiet(5_000)
   }
