@@ -96,7 +96,7 @@ it('pauses a method, cancels only its jobs, retries its dead ones, and reschedul
   await web.enqueue(mail.welcome, 'one more', later)
   await page.getByLabel('Type mail to confirm').fill('mail')
   await press('Cancel all')
-  await see('Cancelled 26 delayed jobs', 'No delayed jobs.')
+  await see('Cancelled 26 delayed jobs', 'No delayed jobs match these filters.')
 
   await page.getByRole('link', { name: 'Dead', exact: true }).click()
   await page.locator('#job-list tbody a').click()

@@ -65,5 +65,5 @@ function describeRunning({ applications, topics, nodes }: ClusterReport): readon
   const facts = Object.entries(counts)
     .filter(([, count]) => count > 0)
     .map(([noun, count]) => `${count} ${noun}${count === 1 ? '' : 's'}`)
-  return facts.length === 0 ? [] : [`Running: ${facts.join(', ')}`]
+  return facts.length === 0 ? [] : [`In this cluster: ${facts.join(', ')}`]
 }

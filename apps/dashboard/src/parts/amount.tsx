@@ -18,5 +18,5 @@ export function Count({ of: value }: { of: number }) {
 
 /** A rate per second; zero is muted. */
 export function Rate({ of: perSecond }: { of: number }) {
-  return perSecond === 0 ? <span class="soft">none now</span> : <Amount of={rate(perSecond)} />
+  return perSecond === 0 ? <span class="unit">0&nbsp;/s</span> : <Amount of={rate(perSecond)} />
 }

@@ -161,6 +161,8 @@ function summaryOf(member: Member, nowMs: number, isStale: boolean): string {
       ? ''
       : `certificate valid until ${dateOrTime(certificateEndsAtMs, nowMs)}`,
   ].filter((fact) => fact !== '')
+  if (state === 'draining' && member.drain?.isOver)
+    return `Its drain began at ${moment(sinceMs, nowMs)} and is over. ${facts.join(', ')}`
   const word = `${state.slice(0, 1).toUpperCase()}${state.slice(1)}`
   return `${word} ${since}. ${facts.join(', ')}`
 }

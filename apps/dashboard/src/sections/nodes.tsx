@@ -129,6 +129,7 @@ function NodeRow({ member, tags, report, isStale, hasRequests }: NodeRowProps) {
   const nowMs = report.atMs
   const { name, state, sinceMs, room, requestsPerS, p99Ms, running, isAnswering } = member
   const work = workOf(member, report)
+  const stateAge = member.drain?.isOver ? 'is over' : `for ${text(age(nowMs - sinceMs))}`
   return (
     // The name in the row is a link, for keyboard and screen reader users.
     <tr class="opens" onClick={() => openNode(name)}>
@@ -141,8 +142,7 @@ function NodeRow({ member, tags, report, isStale, hasRequests }: NodeRowProps) {
       {isAnswering && state !== 'failed' && state !== 'left' ? (
         <>
           <td class="wide-only">
-            <StateWord member={member} />{' '}
-            <span class="soft">{isStale ? '' : `for ${text(age(nowMs - sinceMs))}`}</span>
+            <StateWord member={member} /> <span class="soft">{isStale ? '' : stateAge}</span>
           </td>
           <td class="number">
             {room == null ? (

@@ -56,7 +56,7 @@ export function Verdict({
             ))}
           </ul>
         )}
-        {problems.length > besideRingMax && <h2>Running</h2>}
+        {problems.length > besideRingMax && <h2>In this cluster</h2>}
         <dl class="findings">
           {verdict.level !== 'starting' && <Running report={report} />}
           {hints.length > 0 && (

@@ -58,6 +58,7 @@ export class Planner {
   }
   #wakeUp = newAbortController()
   #enqueuedMs = 0
+  #leadsSinceMs = 0
 
   constructor(definition: Definition, dependencies: ScheduleDependencies) {
     this.#definition = definition
@@ -73,6 +74,7 @@ export class Planner {
 
   /** Throws after repeated errors, so that the singleton backs off and a node with a working store takes over. */
   async lead(signal: AbortSignal): Promise<void> {
+    this.#leadsSinceMs = this.#wallMs()
     try {
       for (let failures = 0; !signal.aborted;) {
         this.#wakeUp = newAbortController()
@@ -221,7 +223,8 @@ export class Planner {
     const isOldNews =
       last?.outcome === 'failed' &&
       this.#failingJob() === undefined &&
-      this.#wallMs() - last.finishedMs >= warningIntervalMs
+      (last.finishedMs < this.#leadsSinceMs ||
+        this.#wallMs() - last.finishedMs >= warningIntervalMs)
     if (problem === null || isOldNews || !this.#mayWarn('failing')) return
     this.#dependencies.logger.warn(
       { event: 'schedule.failing', schedule: name },

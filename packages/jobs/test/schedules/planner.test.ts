@@ -234,7 +234,7 @@ describe('Planner', () => {
 
   it.each([
     [10_000, 1],
-    [-50_000, 0],
+    [9_000, 0],
   ])(
     'keeps a tick that died at %i as a problem, and logs it %i times',
     async (finishedMs, lines) => {

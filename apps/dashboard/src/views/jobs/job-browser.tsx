@@ -26,7 +26,8 @@ const meanings = {
   waiting: 'These jobs are due, and have not started.',
   delayed:
     'These jobs are not due yet. They were enqueued for later, or have postponed themselves.',
-  running: 'Workers have started these jobs, and have not reported an outcome.',
+  running:
+    'Workers have started these jobs, and have not reported an outcome. This includes interrupted jobs.',
   retrying: 'These jobs have failed, and are waiting for their next attempt.',
   dead: 'These jobs are dead letters. They run again only if you retry them.',
   completed: "A completed job is kept for its method's keepMs.",

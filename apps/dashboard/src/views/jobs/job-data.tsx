@@ -61,6 +61,11 @@ function shareOf(progress: unknown): number | null {
   return typeof done === 'number' && total > 0 ? done / total : null
 }
 
+function targetText(to: unknown): string {
+  const text = JSON.stringify(to ?? null)
+  return ['null', '{"kind":"any","key":null}'].includes(text) ? 'any worker' : text
+}
+
 export function JobPayload({ job }: { job: Job }) {
   type Data = { payload: unknown; headers: Record<string, string>; to: unknown }
   const { data, error } = usePolled<Data>(`${jobPath(job.messageId)}/payload`, once)
@@ -77,12 +82,7 @@ export function JobPayload({ job }: { job: Job }) {
       ) : (
         <>
           <Json value={data.payload} />
-          <Terms
-            rows={[
-              ['Target', data.to == null ? 'any worker' : JSON.stringify(data.to)],
-              ...Object.entries(data.headers),
-            ]}
-          />
+          <Terms rows={[['Target', targetText(data.to)], ...Object.entries(data.headers)]} />
         </>
       )}
     </>

@@ -47,7 +47,7 @@ export function JobList({ filter, state, recent, changes, onChange, view }: JobL
   const [ids, select] = useState<readonly string[]>([])
   // A confirmation holds the jobs that were selected when it opened.
   useLayoutEffect(action.withdraw, [ids, path])
-  const isNarrowed = !hasOnly(filter, 'application', 'method')
+  const isNarrowed = !hasOnly(filter)
   const { jobs = [], next = null, missing = [] } = data ?? {}
   const selected = jobs.filter(({ messageId }) => ids.includes(messageId))
   const canSelect = view.mayManageJobs && state !== 'unfinished' && !isKept(state)

@@ -53,7 +53,7 @@ export function Queues({
             store that no running node has is left out.
           </p>
           <p class="small soft">
-            A waiting job is ready from when its group's limit lets it start.
+            Oldest ready leaves out the time that a job waits for its group's limit.
           </p>
           {search}
           <a href={jobsHash({ state: 'unfinished' })}>Browse all jobs</a>
