@@ -68,7 +68,7 @@ export class SessionFallback implements TcpFallback {
 
   countTables(tables: TableSizes): void {
     tables.add('introduced_nodes', this.#identified)
-    tables.add('detours', this.#openedMs)
+    tables.add('detours', this.#recentlyOpened())
   }
 
   /** Returns a peer's advertised addresses, followed by the one at which it was identified over TCP. */
@@ -96,8 +96,7 @@ export class SessionFallback implements TcpFallback {
     // An HTTP/2 connection does not depend on UDP, so it can be used as it is.
     if (session?.attached?.connection.kind === 'h2') return
     const nowMs = scheduler.nowMs()
-    if (nowMs - (this.#openedMs.get(to) ?? Number.NEGATIVE_INFINITY) < reopenAfterMs) return
-    if (!this.#bucket.tryTake(nowMs)) return
+    if (this.#recentlyOpened().has(to) || !this.#bucket.tryTake(nowMs)) return
     this.#openedMs.setNewest(to, nowMs)
     // Probe the QUIC connection: a response shows that UDP works; otherwise HTTP/2 replaces the connection.
     if (session !== null) return probe(to)
@@ -130,6 +129,13 @@ export class SessionFallback implements TcpFallback {
     const fields = { event: 'detour.introduced', peer_id: nodeId, remote: `${host}:${port}` }
     this.#deps.logger.info(fields, `${nodeId} is reachable over TCP but not over UDP`)
     return nodeId
+  }
+
+  /** Deletes the older entries, or each killed process would keep one. */
+  #recentlyOpened(): BoundedMap<NodeId, number> {
+    const fromMs = this.#deps.scheduler.nowMs() - reopenAfterMs
+    for (const [peer, atMs] of this.#openedMs) if (atMs <= fromMs) this.#openedMs.delete(peer)
+    return this.#openedMs
   }
 
   /** Returns a sender's address. If the connection is relayed, this works only for known members. */
