@@ -78,7 +78,7 @@ it('has an API page for each package, and links between them', () => {
 it('draws a diagram after navigation, and again in dark mode', async () => {
   await page.goto(site)
   await page.locator('.VPSidebar').getByRole('link', { name: 'Concepts' }).click()
-  const shape = page.locator('[data-diagram] svg .node rect').first()
+  const shape = page.locator('[data-diagram] svg rect.actor').first()
   const fill = (): Promise<string> => shape.evaluate((rect) => getComputedStyle(rect).fill)
   const light = await fill()
   await page.getByRole('switch').first().click()
