@@ -59,8 +59,10 @@ export class Traffic {
   /** A job waits for its webhook, which arrives at about the time at which it postpones itself. */
   async payment(): Promise<void> {
     const name = this.#site.newName('payment')
-    const task = { name, runMs: 40 }
-    const [delayMs, inTransaction] = [this.#random.integer(0, 60), this.#random.float() < 0.5]
+    // On a busy machine, the webhook of a short job comes before its start.
+    const task = { name, runMs: this.#pick([40, 40, 400]) }
+    const delayMs = this.#random.integer(0, 1.5 * task.runMs)
+    const inTransaction = this.#random.float() < 0.5
     const options = this.#random.float() < 0.5 ? { id: name } : {}
     const id = await this.#site
       .enqueue(this.worker(), 'payment', task, options)
