@@ -134,15 +134,8 @@ const labelNameMax = 18
 function FailureNote({ failures, fromMs, toMs }: FailureNoteProps) {
   const isNarrow = useMedia('(max-width: 860px)')
   const last = failures.at(-1)
-  if (last === undefined) {
-    return (
-      <svg class="over-charts" aria-hidden="true">
-        <text x="100%" y="18" text-anchor="end">
-          no node failure on record
-        </text>
-      </svg>
-    )
-  }
+  // Only the newest events are loaded, so the lack of a failure among them proves nothing.
+  if (last === undefined) return <svg class="over-charts" aria-hidden="true" />
   const place = Math.max(0, (last.stoppedAtMs - fromMs) / (toMs - fromMs))
   const others = failures.length > 1 ? `${failures.length} failures; latest: ` : ''
   return (

@@ -1,5 +1,6 @@
 /** Sorts dead letters into rows, each for one error of one method. */
 import { hash } from 'node:crypto'
+import { errorPattern } from '@nodosum/kernel/internal'
 import type { DeadLetter, LetterErrors } from '../core/dead-letter.ts'
 import type { DeadLetterBox } from '../ports.ts'
 
@@ -9,9 +10,6 @@ const pageSize = 1_000
 /** A store's rows must fit in one message. */
 const rowsMax = 100
 const textLengthMax = 500
-
-/** Words with a digit or an `@` are likely to be ids or addresses. An HTTP status tells errors apart. */
-const variable = /\b((?:status|code|HTTP):? [1-5]\d\d)\b|[\w.+@-]+/gi
 
 interface StoreRow extends Pick<DeadLetter, 'application' | 'method' | 'reason'> {
   readonly errorId: string
@@ -39,8 +37,7 @@ export function errorOf(
   // A handler's error begins with the name of its node.
   const own = code === 'ERR_NODOSUM_REMOTE_ERROR' ? message.replace(/^\S+: /, '') : message
   const text = showsText ? own : null
-  const pattern =
-    text?.replace(variable, (word, status) => (!status && /[\d@]/.test(word) ? '…' : word)) ?? null
+  const pattern = text === null ? null : errorPattern(text)
   const errorId = hash('sha256', JSON.stringify([application, method, reason, pattern])).slice(
     0,
     16,

@@ -1,5 +1,5 @@
 import type { JobReport, Scheduler, StoredMessage } from '@nodosum/kernel'
-import { BoundedMap, shortText, type TableSizes } from '@nodosum/kernel/internal'
+import { BoundedMap, errorPattern, shortText, type TableSizes } from '@nodosum/kernel/internal'
 import type { DeliveryFailure, Envelope } from '../ports.ts'
 import { type CountsByAge, MinuteCounter, perMinute, windowMs } from './minute-counter.ts'
 
@@ -69,12 +69,8 @@ export class JobActivity {
     const { code, atMs } = failure
     const method = call.method ?? null
     const message = shortText(failure.message, messageLengthMax)
-    // Ignore the leading node name, and the words that are likely to be ids or addresses.
-    const words = message
-      .replace(/^\S+: /, '')
-      .split(' ')
-      .filter((word) => !/[\d@]/.test(word))
-    const group = [method, code, ...words].join(' ')
+    // A handler's error begins with the name of its node.
+    const group = [method, code, errorPattern(message.replace(/^\S+: /, ''))].join(' ')
     const counter = errors.get(group)?.counter ?? new MinuteCounter()
     counter.add(nowMs)
     errors.setNewest(group, {
