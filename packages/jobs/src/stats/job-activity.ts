@@ -6,7 +6,8 @@ import { type CountsByAge, MinuteCounter, perMinute, windowMs } from './minute-c
 const applicationsMax = 4_096
 /** Per application. */
 const errorsMax = 20
-const errorsReported = 5
+/** Twice as many as the overview shows, because an error that is frequent in the cluster can be rare here. */
+const errorsReported = 10
 const recentMax = 20
 const messageLengthMax = 300
 

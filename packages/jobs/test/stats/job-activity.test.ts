@@ -22,3 +22,17 @@ it('counts errors together if they differ in ids, but not in their HTTP status',
     'a: order 3: status 503',
   ])
 })
+
+it('reports more errors than the five that the overview shows, so that their sums are whole', () => {
+  const activity = new JobActivity(virtualTime(0).scheduler)
+  for (const message of 'abcdef') {
+    const failure = {
+      code: 'ERR_NODOSUM_REMOTE_ERROR',
+      message,
+      atMs: 0,
+      mayHaveRun: true,
+    } as const
+    activity.failed({ id: message, application: 'hooks', attempts: 1 }, { method: 'call' }, failure)
+  }
+  expect(activity.snapshot().applications[0]?.errors).toHaveLength(6)
+})

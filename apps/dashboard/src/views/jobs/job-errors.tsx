@@ -17,7 +17,7 @@ export function JobErrors({ overview, view }: { overview: JobOverview; view: Vie
   const summary =
     errors.length === 0
       ? 'The nodes that responded have no error on record for the last 15\u00a0min.'
-      : 'The most frequent on record for the last 15\u00a0min. Errors that differ only in ids or numbers, other than an HTTP status, are one row.'
+      : 'The five most frequent of each application in the last 15\u00a0min, whatever the filters above. Each process reports only its own top ten, so these are minimums. Errors that differ only in ids or numbers, other than an HTTP status, are one row.'
   return (
     <Section id="job-errors" title="Errors" summary={summary}>
       {overview.isRestricted && <Banner notice={restrictedNotice} />}
