@@ -38,6 +38,6 @@ export function eventsSummary(
   const recent = timeline.filter(({ atMs }) => nowMs - atMs <= recentMs).length
   if (recent === 0) return 'No events on record for the last 15\u00a0min.'
   if (hasOlder && recent === timeline.length)
-    return `No node failed in the last ${plural(recent, 'event')}.`
+    return `No node failed in the last ${plural(recent, 'event')}. Older events are not loaded yet.`
   return `No node failure on record for the last 15\u00a0min.`
 }

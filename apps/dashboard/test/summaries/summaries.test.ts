@@ -116,7 +116,7 @@ describe('the summary of', () => {
     )
     const joins = [1, 2].map((atMs) => ({ atMs }) as TimelineEvent)
     expect(plain(eventsSummary(joins, [], 7_000, true))).toBe(
-      'No node failed in the last 2 events.',
+      'No node failed in the last 2 events. Older events are not loaded yet.',
     )
     expect(plain(eventsSummary(joins, [], 7_000))).toBe(
       'No node failure on record for the last 15 min.',
