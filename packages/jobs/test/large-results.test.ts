@@ -62,7 +62,7 @@ it('a holder counts a reported result until it is stored, or its attempt has fai
     const attempt = recorder.begin(message, kept, 'worker')
     recorder.report(message.id, 'worker', { result: 'b'.repeat(500) })
     expect([...state.resultBytes]).toEqual([[message.application, 500]])
-    await recorder[end](attempt)
+    await recorder[end](attempt, 0)
     expect(state.resultBytes.size).toBe(0)
   }
 })

@@ -15,7 +15,11 @@ it('counts errors together if they differ in ids, but not in their HTTP status',
       atMs: 0,
       mayHaveRun: true,
     } as const
-    activity.failed({ id: message, application: 'hooks', attempts: 1 }, { method: 'call' }, failure)
+    activity.failed(
+      { id: message, application: 'hooks', attempts: 1 },
+      { method: 'call', deliveriesMax: 1 },
+      failure,
+    )
   }
   expect(activity.snapshot().applications[0]?.errors.map(({ message }) => message)).toEqual([
     'b: order 2: status 500',
@@ -32,7 +36,11 @@ it('reports more errors than the five that the overview shows, so that their sum
       atMs: 0,
       mayHaveRun: true,
     } as const
-    activity.failed({ id: message, application: 'hooks', attempts: 1 }, { method: 'call' }, failure)
+    activity.failed(
+      { id: message, application: 'hooks', attempts: 1 },
+      { method: 'call', deliveriesMax: 1 },
+      failure,
+    )
   }
   expect(activity.snapshot().applications[0]?.errors).toHaveLength(6)
 })

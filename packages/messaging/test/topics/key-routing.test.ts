@@ -30,6 +30,7 @@ function connect() {
   const publisher = new StubSender(kept, scheduler, {
     send: (batch) => batches.push(batch),
     mayRead: () => true,
+    fetched: () => undefined,
   })
   const frame = (type: number, _stream: number, number: number, body: Uint8Array[] = []): void => {
     const reader = new ByteReader(Buffer.concat(body))
