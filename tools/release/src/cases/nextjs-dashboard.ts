@@ -42,7 +42,7 @@ export async function useDashboard(
     const field = page.getByLabel('to confirm: Flush')
     await field.fill(String(await field.getAttribute('placeholder')).replace('Type ', ''))
     await field.press('Enter')
-    await page.getByText('Requested.').waitFor()
+    await page.getByText('The node has started it').waitFor()
     await whileOpen()
   } finally {
     await proxy.stop()
