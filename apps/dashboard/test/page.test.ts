@@ -426,7 +426,9 @@ describe('dead letters', () => {
   const decide = async (): Promise<void> => {
     await open(recordCluster('failed', 6))
     await section().getByText('Seven dead letters are waiting to be replayed or deleted.').waitFor()
-    await orders().getByText(/^Inspect/).click()
+    await orders()
+      .getByText(/^Inspect/)
+      .click()
   }
   /** Waits for the reload, so that a later change of the recording does not leak into its response. */
   const press = async (name: string): Promise<void> => {
@@ -450,7 +452,9 @@ describe('dead letters', () => {
     expect(await orders().getByRole('textbox').count()).toBe(0)
     server.scopes = ['read']
     await page.reload()
-    await orders().getByText(/^Inspect/).click()
+    await orders()
+      .getByText(/^Inspect/)
+      .click()
     await orders().getByText('letter 4').click()
     await orders()
       .getByText('120\u00a0bytes. Viewing payloads requires the payloads scope.')

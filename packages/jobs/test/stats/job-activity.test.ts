@@ -14,6 +14,7 @@ it('counts errors together if they differ in ids, but not in their HTTP status',
       message,
       atMs: 0,
       mayHaveRun: true,
+      isExcused: false,
     } as const
     activity.failed(
       { id: message, application: 'hooks', attempts: 1 },
@@ -35,6 +36,7 @@ it('reports more errors than the five that the overview shows, so that their sum
       message,
       atMs: 0,
       mayHaveRun: true,
+      isExcused: false,
     } as const
     activity.failed(
       { id: message, application: 'hooks', attempts: 1 },
