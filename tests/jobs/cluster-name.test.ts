@@ -78,16 +78,6 @@ it('a client with a mistyped cluster stores nothing, also while no server runs',
   expect(await stored()).toBe(0)
 })
 
-it('a job client with a mistyped cluster does not report that a job is unknown', async () => {
-  const { clientOf, start } = await database()
-  await (await start('shop')).close()
-  const { id } = await clientOf('shop').enqueue(mail.send, 'a')
-  const { jobs } = clientOf('shpo')
-  for (const call of [() => jobs.get(mail.send, id), () => jobs.cancel(mail.send, id), jobs.list])
-    await expect(call()).rejects.toMatchObject(unknown('shpo', 'shop'))
-  expect(await clientOf('shop').jobs.cancel(mail.send, id)).toBe(true)
-})
-
 it('while no server runs, only a client with a mistyped cluster cannot publish', async () => {
   const { start } = await database()
   await using right = await start('shop', true)

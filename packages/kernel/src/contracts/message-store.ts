@@ -360,8 +360,6 @@ export interface StoreSource {
     readonly skipsMigrations?: boolean | undefined
     /** Applies only the migrations that a client needs, and leaves the others to the members. */
     readonly isClient?: boolean | undefined
-    /** Refuses a cluster name that no server has used, if others have used the store. Such a cluster would only look empty. */
-    readonly checksCluster?: boolean | undefined
     /** A member records this for its cluster. If the members have keys, a client without them cannot store jobs. */
     readonly hasPayloadKeys?: boolean | undefined
     /** Receives warnings about faults that the store can work around. Without it, the store may reject them. */

@@ -75,7 +75,7 @@ export function createJobClient(options: JobClientOptions): JobClient {
     async (name, transaction) => {
       const opened = await store.open({
         ...scope,
-        ...(transaction ? { transaction, skipsMigrations: true } : { checksCluster: true }),
+        ...(transaction && { transaction, skipsMigrations: true }),
       })
       return encryptedStore(opened, payloadKeys, name)
     },

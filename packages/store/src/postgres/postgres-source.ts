@@ -11,7 +11,7 @@ import { type CallOptions, callDuration, checkCallOptions } from '@nodosum/kerne
 import { BoundTransaction } from './bound-transaction.ts'
 import { adaptToClient } from './client-probe.ts'
 import { deadCountedAlways } from './dead-counts.ts'
-import { ClientCheck, checkClusterName, recordCluster } from './known-cluster.ts'
+import { ClientCheck, recordCluster } from './known-cluster.ts'
 import { finishMigrations, lacksIndex } from './late-migrations.ts'
 import { describeObject, type ObjectName } from './name-conflicts.ts'
 import { PostgresConnection } from './postgres-connection.ts'
@@ -130,7 +130,6 @@ export function postgresStore(
         await prepareClient(reader, scope?.logger)
         connection.isInTextMode = reader.isInTextMode
         const found = await prepareSchema(client, reader, schema, { ...scope, migrates })
-        if (scope?.checksCluster) await checkClusterName(reader, { schema, cluster })
         const hasKeys = scope?.hasPayloadKeys
         let clientCheck: ClientCheck | null = null
         if (hasKeys !== undefined) {
