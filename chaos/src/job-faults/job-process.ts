@@ -14,6 +14,7 @@ import {
   type Fact,
   jobOf,
   type Method,
+  markerOf,
   methodLimit,
   type Subscriber,
   subscribers,
@@ -79,7 +80,7 @@ function journaled(work: (task: Task) => Promise<number | null>) {
 }
 
 async function work({ name, firstRun, runMs = 0 }: Task): Promise<number | null> {
-  const marker = join(directory, `${name.slice(1, -1)}.ran`)
+  const marker = markerOf(directory, name)
   const plan = firstRun !== undefined && !existsSync(marker) ? firstRun : null
   if (plan !== null) writeFileSync(marker, '')
   await sleep(plan === 'hangs' ? hourMs : runMs)

@@ -1,3 +1,4 @@
+import { join } from 'node:path'
 import { z } from 'zod'
 import type { Recorded } from '../shared-journal.ts'
 
@@ -22,6 +23,10 @@ export type Method = 'page' | 'image' | 'payment' | 'mail'
 
 export const subscribers = ['billing', 'search'] as const
 export type Subscriber = (typeof subscribers)[number]
+
+/** The file whose existence says that a job has used up its `firstRun`. */
+export const markerOf = (directory: string, name: string): string =>
+  join(directory, `${name.slice(1, -1)}.ran`)
 
 /** The job that an event becomes for one subscriber. `firstRun` applies only to `billing`. */
 export function jobOf({ name, orderingKey, firstRun }: Task, subscriber: Subscriber): Task {

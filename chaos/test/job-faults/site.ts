@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { EnqueueOptions } from 'nodosum'
 import type pg from 'pg'
@@ -9,13 +10,14 @@ import { requirePrograms } from '../../../tools/test-support/src/system-programs
 import type { ChildOptions } from '../../src/child.ts'
 import type { JobOrder, JobSettings } from '../../src/job-faults/job-process.ts'
 import { outstanding } from '../../src/job-faults/judge.ts'
-import type {
-  Fact,
-  JobRecord,
-  Method,
-  StoredJob,
-  Subscriber,
-  Task,
+import {
+  type Fact,
+  type JobRecord,
+  type Method,
+  markerOf,
+  type StoredJob,
+  type Subscriber,
+  type Task,
 } from '../../src/job-faults/records.ts'
 import { ProcessHarness } from '../../src/process-harness.ts'
 import { SharedJournal } from '../../src/shared-journal.ts'
@@ -157,10 +159,10 @@ export class Site {
     return this.#harness.get(worker).ask(order)
   }
 
-  /** Resolves with the process that has started a job first. */
+  /** Resolves with the process that hangs in a job. If it were killed before the marker exists, the next would hang too. */
   async workerOf(name: string): Promise<string> {
-    const find = () => this.records.find((one) => one.event === 'started' && one.task.name === name)
-    await until(find)
-    return find()?.by as string
+    await until(() => existsSync(markerOf(this.#harness.directory, name)))
+    return this.records.findLast((one) => one.event === 'started' && one.task.name === name)
+      ?.by as string
   }
 }

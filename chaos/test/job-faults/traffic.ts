@@ -89,7 +89,7 @@ export class Traffic {
       await this.#site.ask(this.worker(), { order: 'webhook', name, id, inTransaction: false })
       await until(() => workers().length > 1)
       const [first, second] = workers()
-      if (first !== second) return second as string
+      if (first !== second) return await this.#site.workerOf(name)
     }
   }
 
