@@ -34,9 +34,9 @@ describe('heap allocations per message', () => {
     expect(await bytesPerMessage('messaging')).toBeLessThanOrEqual(frames + 138)
   })
 
-  // The budgets are a tenth above the measured bytes, which include the decoded and validated objects.
+  // The budgets are at most a tenth above the measured bytes, which include the decoded and validated objects.
   it.each([
-    ['typed-send', 2_800],
+    ['typed-send', 2_620],
     ['typed-request', 5_700],
   ])('of a %s between whole nodes are at most %i bytes', async (subject, budget) => {
     const bytes = await bytesPerMessage(subject)

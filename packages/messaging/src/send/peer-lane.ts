@@ -231,12 +231,12 @@ export class PeerLane {
     return this.#out.offer(payload, headers, 'accepted', null, marks) === 'accepted'
   }
 
-  /** Writes a watched message that needs no confirmation, if it need not wait. Returns its id, or null. */
-  offerWatched(
+  /** Writes a message whose caller awaits no confirmation, if it need not wait. Returns its id, or null. */
+  offerNow(
     payload: EncodedPayload,
     headers: Uint8Array | null,
     marks: number,
-    confirmation: Confirmation,
+    confirmation: Confirmation | null,
   ): string | null {
     const out = this.#out
     if (out === null || this.#waiting.size > 0 || this.#isInDoubt) return null
@@ -270,6 +270,16 @@ export class PeerLane {
 
   /** Waits for a session and buffer space, then sends. Resolves with the id when `confirm` is satisfied. */
   send(
+    payload: EncodedPayload,
+    headers: Uint8Array | null,
+    settings: SendSettings,
+  ): Promise<string> {
+    const mayEndNow = settings.confirm === 'accepted' && settings.signal?.aborted !== true
+    const id = mayEndNow ? this.offerNow(payload, headers, settings.marks, null) : null
+    return id === null ? this.#sendOrQueue(payload, headers, settings) : Promise.resolve(id)
+  }
+
+  #sendOrQueue(
     payload: EncodedPayload,
     headers: Uint8Array | null,
     settings: SendSettings,

@@ -82,7 +82,7 @@ export class RoutedSend implements AttemptListener, Confirmation {
     const { confirm, signal, timeoutMs, marks } = message.settings
     if (confirm === 'accepted' && signal?.aborted !== true) {
       const lane = this.#routes.laneTo(this.#node)
-      const id = lane.offerWatched(
+      const id = lane.offerNow(
         message.payload,
         message.headers,
         marks | envelopeBit.reroutable,

@@ -39,6 +39,7 @@ export function checkPlain(value: unknown, root: string, limits: PayloadLimits):
 
 const forbiddenKey = 'has a forbidden key: rename it'
 const deepPathMax = 16
+const usualDepth = 3
 const bigintLimit = 1n << BigInt(8 * bigintBytesMax)
 
 type Fields = Record<string, unknown>
@@ -46,15 +47,17 @@ type Fields = Record<string, unknown>
 const timeOf = Date.prototype.getTime
 
 /**
- * One pass over a value, which copies only the containers whose contents change. After an error, `#trail` is
- * the path to the invalid part.
+ * One pass over a value, which copies only the containers whose contents change. After an error, the first
+ * `#depth` keys of `#trail` are the path to the invalid part.
  */
 class PlainWalk {
   readonly result = new PlainData()
   readonly #root: string
   readonly #limits: PayloadLimits
-  readonly #trail: (string | number)[] = []
-  readonly #ancestors: object[] = []
+  // An empty array would grow to 17 slots at once, which costs more than a small payload.
+  readonly #trail = new Array<string | number>(usualDepth)
+  readonly #ancestors = new Array<object>(usualDepth)
+  #depth = 0
   #items = 0
   /** A lower bound on the encoded size, counting only strings and byte arrays. */
   #bytes = 0
@@ -109,7 +112,8 @@ class PlainWalk {
   /** @param problem what is wrong with the value at the current path */
   refusal(problem: string, cause?: unknown): NodosumError {
     const reason = cause === undefined ? '' : `: ${textOf(cause)}`
-    const [path, rest] = [formatPayloadPath('', this.#trail), ` ${problem}${reason}`]
+    const path = formatPayloadPath('', this.#trail.slice(0, this.#depth))
+    const rest = ` ${problem}${reason}`
     // A key that is not an identifier is usually data, such as a mail address.
     const message = path.includes('["') ? quoting(this.#root, path, rest) : this.#root + path + rest
     return new NodosumError('ERR_NODOSUM_PAYLOAD_INVALID', message, { cause })
@@ -149,7 +153,7 @@ class PlainWalk {
       return this.#object(source, source, Object.keys(source), {})
     if (!isPlainArray(source)) this.result.isConverted = true
     // As in JSON, the result's own `toJSON` is not called, so a method may return `this`.
-    const value = hasJson ? source.toJSON(String(this.#trail.at(-1) ?? '')) : source
+    const value = hasJson ? source.toJSON(String(this.#trail[this.#depth - 1] ?? '')) : source
     if (typeof value !== 'object' || value === null || isBytes(value) || types.isDate(value)) {
       // The result takes the place of its source, which has been counted.
       this.#items -= 1
@@ -162,11 +166,18 @@ class PlainWalk {
     return this.#object(source, value as Fields, fields, {})
   }
 
+  /** Returns the place in `#trail` for the keys of a container. */
+  #enter(source: object): number {
+    const level = this.#depth++
+    this.#ancestors[level] = source
+    if (level >= this.#limits.depthMax) throw this.#cycle() ?? this.#tooDeep()
+    return level
+  }
+
   /** @param target receives the items; with null, the array is copied only if an item changes */
   #array(source: object, value: unknown[], target: unknown[] | null): unknown[] {
-    if (this.#ancestors.push(source) > this.#limits.depthMax) throw this.#cycle() ?? this.#tooDeep()
+    const level = this.#enter(source)
     const trail = this.#trail
-    const level = trail.push(0) - 1
     let copy = target
     for (let index = 0; index < value.length; index++) {
       trail[level] = index
@@ -176,16 +187,14 @@ class PlainWalk {
         copy ??= Array.prototype.slice.call(value, 0, index)
       copy?.push(plain)
     }
-    trail.pop()
-    this.#ancestors.pop()
+    this.#depth = level
     return copy ?? value
   }
 
   /** @param target receives the fields; with null, the object is copied only if a field changes */
   #object(source: object, value: Fields, keys: readonly string[], target: Fields | null): Fields {
-    if (this.#ancestors.push(source) > this.#limits.depthMax) throw this.#cycle() ?? this.#tooDeep()
+    const level = this.#enter(source)
     const trail = this.#trail
-    const level = trail.push('') - 1
     let copy = target
     let repaired: Set<string> | undefined
     // An iterator is slow until V8 has optimized this function.
@@ -206,21 +215,20 @@ class PlainWalk {
       const field = value[key]
       const plain = this.visit(field)
       if (key === 'constructor' && hasPrototypeKey(plain)) {
-        trail.push('prototype')
+        trail[this.#depth++] = 'prototype'
         throw this.refusal(forbiddenKey)
       }
       if (typeof field === 'object' && plain !== field)
         copy ??= Object.fromEntries(Object.entries(value))
       if (copy !== null) copy[key] = plain
     }
-    trail.pop()
-    this.#ancestors.pop()
+    this.#depth = level
     return copy ?? value
   }
 
   #tooMany(): NodosumError {
     const option = optionOf(this.#limits, 'payloadItemsMax')
-    this.#trail.length = 0
+    this.#depth = 0
     return this.refusal(
       `has over ${this.#limits.itemsMax} values: split it into several messages, or send bytes${option}`,
     )
@@ -229,7 +237,7 @@ class PlainWalk {
   #tooDeep(): NodosumError {
     const option = optionOf(this.#limits, 'payloadDepthMax')
     // The whole path would push the remedy out of a truncated message.
-    this.#trail.splice(deepPathMax)
+    this.#depth = Math.min(this.#depth - 1, deepPathMax)
     return this.refusal(
       `is nested deeper than ${this.#limits.depthMax} levels: flatten it, or send bytes${option}`,
     )
@@ -237,12 +245,12 @@ class PlainWalk {
 
   /** Looks for a cycle. Every cycle runs into a limit, so valid payloads need not pay for the search. */
   #cycle(): NodosumError | null {
-    const chain = this.#ancestors
+    const chain = this.#ancestors.slice(0, this.#depth)
     const again = chain.findIndex((each, index) => chain.indexOf(each) < index)
     if (again === -1) return null
     const first = chain.indexOf(chain[again] as object)
     const back = formatPayloadPath(this.#root, this.#trail.slice(0, first))
-    this.#trail.length = again
+    this.#depth = again
     return this.refusal(`refers back to ${back}, a cycle: send ids instead of references`)
   }
 }
