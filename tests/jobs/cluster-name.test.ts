@@ -4,7 +4,11 @@ import { contract, createJobClient, event, generateSecret, job, topic } from 'no
 import pg from 'pg'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'
-import { createPostgresTables, postgresStore } from '../../packages/store/src/index.ts'
+import {
+  createPostgresTables,
+  movePostgresJobs,
+  postgresStore,
+} from '../../packages/store/src/index.ts'
 import { onePostgres } from '../../tools/test-support/src/postgres-server.ts'
 import { startNode } from '../support/start-nodes.ts'
 import { coded, inTransaction } from './report-cluster.ts'
@@ -38,7 +42,7 @@ async function database() {
     subscribers: [mail],
   })
   return {
-    ...{ pool, producer, ran },
+    ...{ pool, producer, ran, schema },
     clientOf: (cluster: string, own = pool) => createJobClient(optionsOf(cluster, own)),
     start: (cluster: string, client = false) =>
       startNode({
@@ -76,6 +80,44 @@ it('a client with a mistyped cluster stores nothing, also while no server runs',
     await transaction.query('SELECT 1')
   })
   expect(await stored()).toBe(0)
+})
+
+it('a client with a mistyped cluster does not report that a job is unknown', async () => {
+  const { clientOf, start } = await database()
+  await (await start('shop')).close()
+  const { id } = await clientOf('shop').enqueue(mail.send, 'a')
+  await using node = await start('shpo', true)
+  for (const { jobs } of [clientOf('shpo'), node]) {
+    const calls = [jobs.get(mail.send, id), jobs.cancel(mail.send, id), jobs.list(), jobs.count()]
+    await Promise.all(
+      calls.map((call) => expect(call).rejects.toMatchObject(unknown('shpo', 'shop'))),
+    )
+  }
+  expect(await clientOf('shop').jobs.cancel(mail.send, id)).toBe(true)
+})
+
+it('clients can use the cluster that jobs were moved to, before its first server', async () => {
+  const { pool, schema, clientOf, start } = await database()
+  await (await start('blue')).close()
+  const { id } = await clientOf('blue').enqueue(mail.send, 'a')
+  await movePostgresJobs(pool, { from: 'blue', to: 'green', schema })
+  const green = clientOf('green')
+  await green.enqueue(mail.send, 'b')
+  expect(await green.jobs.cancel(mail.send, id)).toBe(true)
+})
+
+it('a client with a mistyped cluster takes no lock that would exclude nobody', async () => {
+  const { start } = await database()
+  await (await start('shop')).close()
+  await using right = await start('shop', true)
+  await using _lease = await right.lock('migration')
+  await using wrong = await start('shpo', true)
+  const refusal = { ...unknown('shpo', 'shop'), ...coded('NO_QUORUM') }
+  await Promise.all(
+    [wrong.lock('migration'), wrong.register('flag').get()].map((call) =>
+      expect(call).rejects.toMatchObject(refusal),
+    ),
+  )
 })
 
 it('while no server runs, only a client with a mistyped cluster cannot publish', async () => {

@@ -181,6 +181,8 @@ export interface MessageStore {
   readonly recordsObstacle?: string | undefined
   /** Tells the store that a feature has failed for lack of `records`, so that `figures.problem` can report it. */
   reportMissingRecords?(message: string): void
+  /** Rejects with `CONFIG_INVALID` for a client whose `cluster` is mistyped, to which the store would only look empty. */
+  admitLookup?(transaction?: DatabaseClient): Promise<void> | undefined
   /** Lets the store start background work that is due. Called after each poll. */
   maintain?(): void
   /** Sums up a page of the rows that may be in a group. With null, the caller lists them instead. */
@@ -372,7 +374,11 @@ export interface StoreSource {
   /** Resolves when the store's server responds. A starting node waits for this. @throws `STORE_FAILED` */
   ping?(signal: { addEventListener(type: 'abort', listener: () => void): void }): Promise<void>
   /** Returns the locks and registers of a store that all nodes share. `timeoutMs` limits each statement. */
-  openLocks?(scope: { readonly cluster: string; readonly timeoutMs: number }): LockStore
+  openLocks?(scope: {
+    readonly cluster: string
+    readonly timeoutMs: number
+    readonly isClient?: boolean | undefined
+  }): LockStore
   /** Returns the table through which the nodes that share this store find each other. */
   openRegistry?(scope: { readonly cluster: string }): NodeRegistry
 }

@@ -28,7 +28,11 @@ export async function startQuorum(
   // Voters respond only to members.
   if (config.client && voters !== undefined) return null
   const mayUseStore = voters === undefined || config.profile === 'development'
-  const scope = { cluster: config.cluster, timeoutMs: layers.quorum.timeoutMs }
+  const scope = {
+    cluster: config.cluster,
+    timeoutMs: layers.quorum.timeoutMs,
+    isClient: config.client,
+  }
   const locks = mayUseStore
     ? (store?.openLocks?.(scope) ?? ports.openLocks(credentials))
     : undefined

@@ -61,6 +61,7 @@ const unencrypted = [
   'remove',
   'backUp',
   'maintain',
+  'admitLookup',
   'reportMissingRecords',
   'bindTransaction',
   'firstTime',

@@ -26,6 +26,8 @@ interface Reading {
   readonly isKnown: boolean
 }
 
+type Use = 'write' | 'lookup'
+
 interface Scope {
   /** A quoted identifier. */
   readonly schema: string
@@ -107,13 +109,26 @@ export async function recordCluster(
     )
 }
 
-/** Decides whether a client may store jobs and schedules. */
+/** Lets clients use the jobs that move to a cluster before its first server has started. */
+export async function recordMove(
+  connection: PostgresConnection,
+  schema: string,
+  cluster: string,
+  target: string,
+): Promise<void> {
+  if (!(await read(connection, { schema, cluster })).recorded.includes(cluster)) return
+  const text = `INSERT INTO ${schema}.known_clusters
+    SELECT $2::text, is_encrypted FROM ${schema}.known_clusters WHERE known_cluster = $1::text ON CONFLICT DO NOTHING`
+  await connection.run(text, [cluster, target])
+}
+
+/** Decides whether a client may store or look up jobs and schedules. */
 export class ClientCheck {
   readonly #connection: PostgresConnection
   readonly #scope: Scope
   /** By transaction, so that a burst of refused calls shares one reading. The pool's key is this object. */
   readonly #rereads = new Map<object, Promise<void>>()
-  #refusal: string | null = null
+  #refusals: Record<Use, string | null> = { write: null, lookup: null }
   #nextReadMs = 0
 
   private constructor(connection: PostgresConnection, scope: Scope) {
@@ -133,13 +148,13 @@ export class ClientCheck {
   }
 
   /**
-   * Returns null if the client may write at once, so that its job reaches a transaction before the caller's COMMIT.
+   * Returns null if the client may go on at once, so that its statement reaches a transaction before the caller's COMMIT.
    * Otherwise it asks the database again, because a server may have started since the last refusal.
    *
    * @throws `CONFIG_INVALID`, by rejecting
    */
-  admit(transaction?: DatabaseClient): Promise<void> | null {
-    if (this.#refusal !== null) return this.#confirmRefusal(transaction)
+  admit(transaction?: DatabaseClient, use: Use = 'write'): Promise<void> | null {
+    if (this.#refusals[use] !== null) return this.#confirmRefusal(use, transaction)
     if (performance.now() >= this.#nextReadMs) {
       this.#nextReadMs = performance.now() + recheckMs
       this.#reread().catch(() => undefined)
@@ -147,13 +162,14 @@ export class ClientCheck {
     return null
   }
 
-  async #confirmRefusal(transaction?: DatabaseClient): Promise<void> {
+  async #confirmRefusal(use: Use, transaction?: DatabaseClient): Promise<void> {
     await this.#reread(transaction).catch((error: unknown) => {
       if (transaction === undefined) throw error
       // Only the pool can serve a wrapper that returns no rows.
       this.#reread().catch(() => undefined)
     })
-    if (this.#refusal !== null) throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', this.#refusal)
+    const refusal = this.#refusals[use]
+    if (refusal !== null) throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', refusal)
   }
 
   #reread(transaction?: DatabaseClient): Promise<void> {
@@ -169,9 +185,11 @@ export class ClientCheck {
     const { isKnown, isEncrypted } = reading
     const { cluster, hasKeys } = this.#scope
     this.#nextReadMs = isKnown && hasKeys ? Number.POSITIVE_INFINITY : performance.now() + recheckMs
-    this.#refusal =
+    const lookup = nameRefusal(cluster, reading)
+    const write =
       isEncrypted && !hasKeys
         ? `the servers of the cluster ${cluster} encrypt their jobs, but this client has no payloadKeys: pass it the same payloadKeys`
-        : nameRefusal(cluster, reading)
+        : lookup
+    this.#refusals = { write, lookup }
   }
 }

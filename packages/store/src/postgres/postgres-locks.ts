@@ -2,6 +2,7 @@ import { type DatabaseClient, type LockStore, NodosumError } from '@nodosum/kern
 import type { LockAttempt, LockClaim } from '@nodosum/kernel/internal'
 import { WriteBatcher } from '../write-batcher.ts'
 import { BoundTransaction } from './bound-transaction.ts'
+import { checkClusterName } from './known-cluster.ts'
 import { PostgresConnection, patientWaitFactor } from './postgres-connection.ts'
 import { type LockSql, lockSql, schedulePrefix } from './postgres-lock-sql.ts'
 import { libraryOf } from './sql-libraries.ts'
@@ -29,6 +30,7 @@ interface LockSettings {
   readonly timeoutMs: number
   /** The deadline of statements in a caller's transaction. */
   readonly queryTimeoutMs: number
+  readonly isClient?: boolean | undefined
 }
 
 /** Locks and registers in PostgreSQL. Leases expire by the database's clock. */
@@ -37,21 +39,25 @@ export class PostgresLocks implements LockStore {
   readonly #connection: PostgresConnection
   readonly #transactions: PostgresConnection
   readonly #sql: LockSql
+  readonly #schema: string
   readonly #cluster: string
   readonly #acquisitions = new WriteBatcher((batch: readonly Acquisition[]) => this.#acquire(batch))
   readonly #renewals = new WriteBatcher((claims: readonly LockClaim[]) => this.#renew(claims))
   readonly #releases = new WriteBatcher((claims: readonly LockClaim[]) => this.#release(claims))
   readonly #reads = new WriteBatcher((names: readonly string[]) => this.#readMany(names))
   #sweptMs = Number.NEGATIVE_INFINITY
+  #isClusterKnown: boolean
 
   constructor(
     client: DatabaseClient,
-    { schema, cluster, timeoutMs, queryTimeoutMs }: LockSettings,
+    { schema, cluster, timeoutMs, queryTimeoutMs, isClient }: LockSettings,
   ) {
     this.#connection = new PostgresConnection(client, timeoutMs, 'layers.quorum.timeoutMs')
     this.#transactions = new PostgresConnection(client, queryTimeoutMs)
     this.#sql = lockSql(schema)
+    this.#schema = schema
     this.#cluster = cluster
+    this.#isClusterKnown = isClient !== true
   }
 
   acquire(claim: LockClaim, isLikelyHeld = false): Promise<LockAttempt> {
@@ -67,6 +73,7 @@ export class PostgresLocks implements LockStore {
   }
 
   async revoke(name: string, holder = ''): Promise<string | null> {
+    await this.#checkCluster()
     const [row] = await this.#run('revoke', escapeName(name), holder)
     return row === undefined ? null : String(row.holder)
   }
@@ -88,6 +95,7 @@ export class PostgresLocks implements LockStore {
   }
 
   async read(key: string): ReturnType<LockStore['read']> {
+    await this.#checkCluster()
     const name = escapeName(key)
     // Schedules are polled together. Other registers can be large, so that a batch of them might time out.
     const row = key.startsWith(schedulePrefix)
@@ -119,6 +127,7 @@ export class PostgresLocks implements LockStore {
 
   async #acquire(batch: readonly Acquisition[]): Promise<LockAttempt[]> {
     const claims = batch.map(({ claim }) => claim)
+    await this.#checkCluster()
     await this.#sweepIfDue()
     const rows = new Map<unknown, SqlRow>()
     const run = async (statement: 'insert' | 'contest'): Promise<void> => {
@@ -158,6 +167,12 @@ export class PostgresLocks implements LockStore {
     const fenced = claims.filter(({ id }) => !deleted.has(id))
     await this.#renew(fenced.map((claim) => ({ ...claim, leaseMs: 0 })))
     return []
+  }
+
+  /** Under a mistyped name, a client's lock would exclude nobody. Every change of a register begins with a read. */
+  async #checkCluster(): Promise<void> {
+    const scope = { schema: this.#schema, cluster: this.#cluster }
+    this.#isClusterKnown ||= await checkClusterName(this.#connection, scope)
   }
 
   async #sweepIfDue(): Promise<void> {

@@ -11,7 +11,7 @@ import { type CallOptions, callDuration, checkCallOptions } from '@nodosum/kerne
 import { BoundTransaction } from './bound-transaction.ts'
 import { adaptToClient } from './client-probe.ts'
 import { deadCountedAlways } from './dead-counts.ts'
-import { ClientCheck, recordCluster } from './known-cluster.ts'
+import { ClientCheck, recordCluster, recordMove } from './known-cluster.ts'
 import { finishMigrations, lacksIndex } from './late-migrations.ts'
 import { describeObject, type ObjectName } from './name-conflicts.ts'
 import { PostgresConnection } from './postgres-connection.ts'
@@ -259,7 +259,8 @@ export async function movePostgresJobs(
   }
   return await PostgresConnection.during(client, setUpTimeoutMs, async (connection) => {
     const schema = quotedSchema(rest)
-    // First, so that no further tick is left behind, and no paused job starts.
+    await recordMove(connection, schema, from, to)
+    // Before the jobs, so that no further tick is left behind, and no paused job starts.
     if ((await readFeatures(connection, schema)).hasRecords)
       await connection.run(moveRecordsSql(schema), names)
     return {
