@@ -82,17 +82,28 @@ it('a client with a mistyped cluster stores nothing, also while no server runs',
   expect(await stored()).toBe(0)
 })
 
-it('a client with a mistyped cluster does not report that a job is unknown', async () => {
+it('a client with a mistyped cluster reports neither an empty store nor a pause', async () => {
   const { clientOf, start } = await database()
   await (await start('shop')).close()
   const { id } = await clientOf('shop').enqueue(mail.send, 'a')
   await using node = await start('shpo', true)
-  for (const { jobs } of [clientOf('shpo'), node]) {
-    const calls = [jobs.get(mail.send, id), jobs.cancel(mail.send, id), jobs.list(), jobs.count()]
-    await Promise.all(
-      calls.map((call) => expect(call).rejects.toMatchObject(unknown('shpo', 'shop'))),
-    )
-  }
+  const calls = [clientOf('shpo'), node].flatMap(({ jobs }) => [
+    ...[jobs.get(mail.send, id), jobs.cancel(mail.send, id), jobs.list(), jobs.count()],
+    ...[
+      jobs.getSchedule(mail.send, 'a'),
+      jobs.removeSchedule(mail.send, 'a'),
+      jobs.listSchedules(),
+    ],
+  ])
+  await Promise.all(
+    [
+      ...calls,
+      node.jobs.pause(mail),
+      node.jobs.resume(mail),
+      node.jobs.paused(),
+      node.deadLetters.list(),
+    ].map((call) => expect(call).rejects.toMatchObject(unknown('shpo', 'shop'))),
+  )
   expect(await clientOf('shop').jobs.cancel(mail.send, id)).toBe(true)
 })
 
@@ -112,10 +123,9 @@ it('a client with a mistyped cluster takes no lock that would exclude nobody', a
   await using right = await start('shop', true)
   await using _lease = await right.lock('migration')
   await using wrong = await start('shpo', true)
-  const refusal = { ...unknown('shpo', 'shop'), ...coded('NO_QUORUM') }
   await Promise.all(
     [wrong.lock('migration'), wrong.register('flag').get()].map((call) =>
-      expect(call).rejects.toMatchObject(refusal),
+      expect(call).rejects.toMatchObject(unknown('shpo', 'shop')),
     ),
   )
 })
@@ -156,6 +166,17 @@ it('the first call of a refused client succeeds once a server of its cluster has
   await using _blog = await start('blog')
   for (const call of calls) await call()
   await expect.poll(() => ran.toSorted()).toEqual(['blog outbox', 'blog own', 'blog plain'])
+})
+
+it('a refused client node works once a server of its cluster has started', async () => {
+  const { start, ran } = await database()
+  await (await start('shop')).close()
+  await using node = await start('blog', true)
+  const calls = [() => node.jobs.paused(), () => node.lock('a'), () => node.enqueue(mail.send, 'a')]
+  for (const call of calls) await expect(call()).rejects.toMatchObject(unknown('blog', 'shop'))
+  await using _blog = await start('blog')
+  for (const call of calls) await call()
+  await expect.poll(() => ran).toEqual(['blog a'])
 })
 
 it('a mistyped client that began before the first server is refused later', async () => {

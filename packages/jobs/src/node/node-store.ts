@@ -1,6 +1,7 @@
 import {
   type DatabaseClient,
   type HealthCheck,
+  isNodosumError,
   type MessageStore,
   type NodeId,
   NodosumError,
@@ -317,6 +318,8 @@ export class NodeStore<Call extends JobCall, Letter extends DeadLetterSummary> {
     const [store, pauses] = [completeStore(await openStore()), new Pauses()]
     // Before the first claim, which a wake-up can cause sooner than a poll.
     await pauses.read(store.shared).catch(async (error: unknown) => {
+      // A client may start before its cluster's first server. The store refuses its calls until then.
+      if (isNodosumError(error, 'ERR_NODOSUM_CONFIG_INVALID') && onlyEnqueues?.()) return
       await store.close()
       throw error
     })

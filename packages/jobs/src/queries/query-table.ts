@@ -135,7 +135,5 @@ export function isChange({ verb }: JobQuery): boolean {
 export async function answerQuery(query: JobQuery, context: QueryContext): Promise<unknown> {
   requireQueues(context.store, 'node.jobs')
   if ('of' in query && query.of !== undefined) authorizeJob(query.of, context)
-  const admitted = context.store.admitLookup(context.transaction)
-  if (admitted) await admitted
   return await (queries[query.verb] as Entry<JobQuery>).run(query, context)
 }

@@ -75,7 +75,6 @@ export function completeStore(given: MessageStore | JobStore): JobStore {
     ...methodsOf<JobStore, MessageStore>(given)({
       countTables: nothing,
       maintain: nothing,
-      admitLookup: nothing,
       appendAll: () => Promise.reject(noEventsError()),
       jobs: none,
       tallyGroup: async () => null,

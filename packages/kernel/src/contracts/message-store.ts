@@ -181,8 +181,6 @@ export interface MessageStore {
   readonly recordsObstacle?: string | undefined
   /** Tells the store that a feature has failed for lack of `records`, so that `figures.problem` can report it. */
   reportMissingRecords?(message: string): void
-  /** Rejects with `CONFIG_INVALID` for a client whose `cluster` is mistyped, to which the store would only look empty. */
-  admitLookup?(transaction?: DatabaseClient): Promise<void> | undefined
   /** Lets the store start background work that is due. Called after each poll. */
   maintain?(): void
   /** Sums up a page of the rows that may be in a group. With null, the caller lists them instead. */

@@ -185,6 +185,7 @@ export class StoreBackend implements Backend {
         return result
       } catch (error) {
         if (isNodosumError(error, 'ERR_NODOSUM_SHUT_DOWN')) throw error
+        if (isNodosumError(error, 'ERR_NODOSUM_CONFIG_INVALID')) throw error
         if (scheduler.nowMs() >= deadlineMs) throw this.#recordFailure(error, access)
         await sleep(scheduler, fullJitter({ ...backoff, attempt }, random))
       }

@@ -61,7 +61,6 @@ const unencrypted = [
   'remove',
   'backUp',
   'maintain',
-  'admitLookup',
   'reportMissingRecords',
   'bindTransaction',
   'firstTime',

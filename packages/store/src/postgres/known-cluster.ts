@@ -1,6 +1,6 @@
 /**
- * Servers record their cluster, and whether it encrypts its jobs. A client therefore stores no job under a mistyped
- * name, and none in plaintext for lack of the keys. The record outlives the servers, which may be scaled to zero.
+ * Servers record their cluster, and whether it encrypts its jobs. A client therefore does nothing under a mistyped
+ * name, and stores no job in plaintext for lack of the keys. The record outlives the servers, which may be scaled to zero.
  */
 
 import { type DatabaseClient, type Logger, NodosumError } from '@nodosum/kernel'
@@ -26,7 +26,8 @@ interface Reading {
   readonly isKnown: boolean
 }
 
-type Use = 'write' | 'lookup'
+/** Storing a payload also needs the keys. */
+type Use = 'payload' | 'any'
 
 interface Scope {
   /** A quoted identifier. */
@@ -122,13 +123,13 @@ export async function recordMove(
   await connection.run(text, [cluster, target])
 }
 
-/** Decides whether a client may store or look up jobs and schedules. */
+/** Decides whether a client may use the store. */
 export class ClientCheck {
   readonly #connection: PostgresConnection
   readonly #scope: Scope
   /** By transaction, so that a burst of refused calls shares one reading. The pool's key is this object. */
   readonly #rereads = new Map<object, Promise<void>>()
-  #refusals: Record<Use, string | null> = { write: null, lookup: null }
+  #refusals: Record<Use, string | null> = { payload: null, any: null }
   #nextReadMs = 0
 
   private constructor(connection: PostgresConnection, scope: Scope) {
@@ -153,7 +154,7 @@ export class ClientCheck {
    *
    * @throws `CONFIG_INVALID`, by rejecting
    */
-  admit(transaction?: DatabaseClient, use: Use = 'write'): Promise<void> | null {
+  admit(transaction?: DatabaseClient, use: Use = 'payload'): Promise<void> | null {
     if (this.#refusals[use] !== null) return this.#confirmRefusal(use, transaction)
     if (performance.now() >= this.#nextReadMs) {
       this.#nextReadMs = performance.now() + recheckMs
@@ -174,7 +175,8 @@ export class ClientCheck {
 
   #reread(transaction?: DatabaseClient): Promise<void> {
     return this.#rereads.getOrInsertComputed(transaction ?? this, (key) =>
-      read(this.#connection, this.#scope, transaction)
+      this.#connection
+        .ungated((connection) => read(connection, this.#scope, transaction))
         // A wrapper may answer every statement with an empty list, which must not lift a refusal.
         .then((found) => (transaction && !found.hasTable ? this.#reread() : this.#judge(found)))
         .finally(() => this.#rereads.delete(key)),
@@ -185,11 +187,11 @@ export class ClientCheck {
     const { isKnown, isEncrypted } = reading
     const { cluster, hasKeys } = this.#scope
     this.#nextReadMs = isKnown && hasKeys ? Number.POSITIVE_INFINITY : performance.now() + recheckMs
-    const lookup = nameRefusal(cluster, reading)
-    const write =
+    const any = nameRefusal(cluster, reading)
+    const payload =
       isEncrypted && !hasKeys
         ? `the servers of the cluster ${cluster} encrypt their jobs, but this client has no payloadKeys: pass it the same payloadKeys`
-        : lookup
-    this.#refusals = { write, lookup }
+        : any
+    this.#refusals = { payload, any }
   }
 }

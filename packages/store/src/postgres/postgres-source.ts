@@ -147,6 +147,9 @@ export function postgresStore(
         })
         // A start must not wait for a scan of all dead letters. The node counts the rest in the background.
         if (scope?.skipsCount !== true) await store.count(deadCountedAlways)
+        // Under a mistyped name, the store would look empty, and a pause would stop nothing.
+        if (clientCheck !== null)
+          connection.gate = (transaction) => clientCheck.admit(transaction, 'any')
         return store
       } catch (error) {
         connection.abandon()

@@ -454,10 +454,6 @@ export class PostgresStore implements MessageStore {
     this.#watch?.tick()
   }
 
-  admitLookup(transaction?: DatabaseClient): Promise<void> | undefined {
-    return this.#clientCheck?.admit(transaction, 'lookup') ?? undefined
-  }
-
   reportMissingRecords(message: string): void {
     const details = { needsMigration: true }
     this.#outdated ??= new NodosumError('ERR_NODOSUM_STORE_FAILED', message, { details })
