@@ -1068,8 +1068,8 @@ importers:
         specifier: 4.1.5
         version: 4.1.5(eslint@10.17.0(jiti@2.7.0)(supports-color@7.2.0))
       eslint-plugin-regexp:
-        specifier: 3.3.3
-        version: 3.3.3(eslint@10.17.0(jiti@2.7.0)(supports-color@7.2.0))
+        specifier: 3.4.0
+        version: 3.4.0(eslint@10.17.0(jiti@2.7.0)(supports-color@7.2.0))
       eslint-plugin-security:
         specifier: 4.2.1
         version: 4.2.1
@@ -4086,8 +4086,8 @@ packages:
     peerDependencies:
       eslint: ^9 || ^10
 
-  eslint-plugin-regexp@3.3.3:
-    resolution: {integrity: sha512-bIpFf1uL9AB6MY5cDUXL2lrfuBA+/WLc1AwC+56OsHWo93zoKQ4EcAQ+wsOxq5ozLC9xfTYAb4Si+0w0Ll1hYA==}
+  eslint-plugin-regexp@3.4.0:
+    resolution: {integrity: sha512-Dri7B1WPv5KnJ3ZPkA6L+ZdcfkYnx9Ov9La3y41W6KkX565DW+gKmkEnvmxQuxIcA9w/VmB4JdHdQvscSnZoEQ==}
     engines: {node: ^20.19.0 || ^22.13.0 || >=24}
     peerDependencies:
       eslint: '>=9.38.0'
@@ -8413,7 +8413,7 @@ snapshots:
     dependencies:
       eslint: 10.17.0(jiti@2.7.0)(supports-color@7.2.0)
 
-  eslint-plugin-regexp@3.3.3(eslint@10.17.0(jiti@2.7.0)(supports-color@7.2.0)):
+  eslint-plugin-regexp@3.4.0(eslint@10.17.0(jiti@2.7.0)(supports-color@7.2.0)):
     dependencies:
       '@eslint-community/eslint-utils': 4.10.1(eslint@10.17.0(jiti@2.7.0)(supports-color@7.2.0))
       '@eslint-community/regexpp': 4.12.4
