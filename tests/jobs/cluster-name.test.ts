@@ -117,6 +117,16 @@ it('clients can use the cluster that jobs were moved to, before its first server
   expect(await green.jobs.cancel(mail.send, id)).toBe(true)
 })
 
+it('a role without a grant on the table of clusters can move jobs', async () => {
+  const { pool, producer, schema, clientOf, start } = await database()
+  await (await start('blue')).close()
+  await clientOf('blue').enqueue(mail.send, 'a')
+  await pool.query(`GRANT ALL ON ALL TABLES IN SCHEMA ${schema} TO ${schema};
+    REVOKE ALL ON ${schema}.known_clusters FROM ${schema}`)
+  const moved = await movePostgresJobs(producer, { from: 'blue', to: 'green', schema })
+  expect(moved).toEqual({ jobs: 1, deadLetters: 0 })
+})
+
 it('a client with a mistyped cluster takes no lock that would exclude nobody', async () => {
   const { start } = await database()
   await (await start('shop')).close()

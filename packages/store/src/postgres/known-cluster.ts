@@ -120,7 +120,10 @@ export async function recordMove(
   if (!(await read(connection, { schema, cluster })).recorded.includes(cluster)) return
   const text = `INSERT INTO ${schema}.known_clusters
     SELECT $2::text, is_encrypted FROM ${schema}.known_clusters WHERE known_cluster = $1::text ON CONFLICT DO NOTHING`
-  await connection.run(text, [cluster, target])
+  await connection.run(text, [cluster, target]).catch((error: unknown) => {
+    // The jobs must move anyway. The first server then records the name.
+    if (sqlStateOf(error) !== noPrivilegeState) throw error
+  })
 }
 
 /** Decides whether a client may use the store. */
