@@ -318,7 +318,7 @@ requirements:
   - id: 2.1.6
     requirement: "dead-letter queue: durable; list, inspect, replay (dry run, rate limit), purge, export"
     status: done
-    where: packages/jobs/src/bridge/dead-letters.ts
+    where: packages/jobs/src/node/dead-letters.ts
     note: Available in the API, and cluster-wide in the admin API, the dashboard and `nodosum dead-letters`.
     tests:
       - packages/messaging/test/guarantee/stored-messages.test.ts

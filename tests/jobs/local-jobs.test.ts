@@ -2,7 +2,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { ownerOf, PermanentError } from 'nodosum'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { LocalWorker } from '../../packages/jobs/src/bridge/local-worker.ts'
+import { LocalWorker } from '../../packages/jobs/src/node/local-worker.ts'
 import { jobCluster, numbered, work } from './job-cluster.ts'
 
 const nodes = ['web', 'worker']

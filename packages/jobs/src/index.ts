@@ -1,8 +1,8 @@
 export type { MessageStore, StoredMessage } from '@nodosum/kernel'
-export type { DeadLetter, DeadLetters, OpenedLetter } from './bridge/dead-letters.ts'
-export { type JobService, type OpenJobsOptions, openJobs } from './bridge/job-service.ts'
 export type { DeadLetterPage, DeadLetterQuery, ReplayOptions } from './engine/dead-letters.ts'
 export type { Outbox } from './engine/outbox.ts'
+export type { DeadLetter, DeadLetters, OpenedLetter } from './node/dead-letters.ts'
+export { type JobService, type OpenJobsOptions, openJobs } from './node/job-service.ts'
 export { type OpenOutboxOptions, openOutbox } from './open-outbox.ts'
 export type {
   JobList,

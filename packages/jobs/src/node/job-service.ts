@@ -2,7 +2,6 @@ import type { Audit, ControlCaller, HealthCheck, LockStore, MessageStore } from 
 import { type ControlAccess, silentAudit } from '@nodosum/kernel/internal'
 import type { MessagingService } from '@nodosum/messaging'
 import type { JobsHost, JobsPort } from '@nodosum/messaging/internal'
-import type { JobShutdown } from '../node/job-shutdown.ts'
 import type { Jobs } from '../queries/job-api.ts'
 import type { JobInspector } from '../queries/job-inspector.ts'
 import type { StoredSnapshot } from '../stats/snapshot.ts'
@@ -10,9 +9,10 @@ import { SubscriberLists } from '../stats/subscriber-lists.ts'
 import { sharedStoreApplication, turnsApplication } from '../workers/job-channel.ts'
 import type { DeadLetter, DeadLetters } from './dead-letters.ts'
 import { enqueuerOf } from './job-envelope.ts'
+import { type CallOutbox, type Jobs as NodeJobs, nodeJobs } from './job-host.ts'
 import { JobIntake } from './job-intake.ts'
+import type { JobShutdown } from './job-shutdown.ts'
 import { type NamedJobs, namedJobs } from './named-jobs.ts'
-import { type CallOutbox, type Jobs as NodeJobs, nodeJobs } from './node-jobs.ts'
 
 /** Options of {@link openJobs}. */
 export interface OpenJobsOptions {

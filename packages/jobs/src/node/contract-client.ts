@@ -26,8 +26,8 @@ import {
   validateOutput,
   withBoundTransaction,
 } from '@nodosum/messaging/internal'
-import { clientJobs } from '../node/job-client.ts'
 import type { JobLookups, JobOverview } from '../queries/job-api.ts'
+import { clientJobs } from './job-client.ts'
 import { withDigest } from './job-envelope.ts'
 import { type BuiltJob, buildJob, jobSchemas } from './job-schemas.ts'
 import { parseStoredCall } from './stored-json.ts'

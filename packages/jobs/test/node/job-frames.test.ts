@@ -9,8 +9,8 @@ import {
   failureBody,
 } from '../../../messaging/src/wire/message-frames.ts'
 import { message } from '../../../store/src/conformance/messages.ts'
-import { endingOf, isRedelivered, jobFrames } from '../../src/bridge/job-frames.ts'
 import type { Interruption } from '../../src/engine/ending.ts'
+import { endingOf, isRedelivered, jobFrames } from '../../src/node/job-frames.ts'
 
 const stored: StoredMessage = { ...message('a'), position: 1, attempts: 1, failures: [] }
 const failedWith = (code: string): StoredMessage => ({

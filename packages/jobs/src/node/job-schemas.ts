@@ -19,10 +19,10 @@ import {
   withGuarantee,
 } from '@nodosum/messaging/internal'
 import type { CheckValue } from '../attempts/ports.ts'
-import type { JobSchemas } from '../node/ports.ts'
 import { encodeValue } from '../records/job-values.ts'
 import type { DurableMessage } from './job-envelope.ts'
 import { durableMessage } from './job-envelope.ts'
+import type { JobSchemas } from './ports.ts'
 import { formatStoredCall } from './stored-json.ts'
 
 interface JobSchemasDependencies extends Pick<Environment, 'options' | 'scheduler'> {

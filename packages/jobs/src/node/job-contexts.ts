@@ -8,7 +8,7 @@ import {
   type Session,
 } from '@nodosum/messaging/internal'
 import type { Attempt } from '../attempts/attempt.ts'
-import type { Jobs } from './node-jobs.ts'
+import type { Jobs } from './job-host.ts'
 
 /** The context of a job's handler. It is a view of the job's `Attempt`. */
 export class AttemptContext extends HandlerContext {

@@ -15,7 +15,6 @@ import {
   stateChannelOf,
 } from '@nodosum/messaging/internal'
 import type { Workers } from '../engine/workers.ts'
-import type { RouteTerms } from '../node/ports.ts'
 import {
   eligibleNodes,
   formatRoute,
@@ -24,6 +23,7 @@ import {
   parseRoute,
   untriedNodes,
 } from '../workers/worker-route.ts'
+import type { RouteTerms } from './ports.ts'
 
 export function routeOf(
   job: Parameters<Workers<StoredCall>['routeOf']>[0],

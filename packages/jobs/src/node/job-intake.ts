@@ -26,7 +26,7 @@ import { ArrivalClock } from '../attempts/arrival-clock.ts'
 import type { Work } from '../attempts/attempt.ts'
 import type { Ending } from '../engine/ending.ts'
 import { AttemptContext, JobRun } from './job-contexts.ts'
-import type { Jobs } from './node-jobs.ts'
+import type { Jobs } from './job-host.ts'
 
 /** Turns the jobs that arrive on one lane into attempts, and their endings into frames. */
 export class JobIntake implements JobReceiver, Delivery {
