@@ -17,8 +17,8 @@ export interface ReserveRequest extends JobKey {
   readonly id: string
   /** Tells the attempts of one job apart, because a release can arrive after the next reservation. */
   readonly ticket: number
-  /** Absent from earlier releases, which would take `DoneFor` for a failure. */
-  readonly withCaller?: true
+  /** Without it, an owner of 669b96c8 does not say who has used the key. */
+  readonly withCaller: true
 }
 
 interface KeyedJob extends JobKey {
@@ -115,7 +115,7 @@ export class KeyReservations {
     return release(work.caller)
   }
 
-  reserve({ id, ticket, withCaller, ...key }: ReserveRequest, worker: NodeId): KeyVerdict {
+  reserve({ id, ticket, ...key }: ReserveRequest, worker: NodeId): KeyVerdict {
     const { directory, keys } = this.#dependencies
     // Only a worker may use up the keys of an application.
     if (!membersOf(directory, key.application).includes(worker)) return 'busy'
@@ -123,7 +123,7 @@ export class KeyReservations {
     if (this.#granted.size >= grantedMax) return 'busy'
     const verdict = keys.verdictOn(key)
     if (verdict === 'granted') this.#granted.set(id, { worker, ticket, end: keys.hold(key) })
-    return isDoneFor(verdict) && !withCaller ? (verdict.failure ?? 'done') : verdict
+    return verdict
   }
 
   release(message: KeyRelease, worker: NodeId): void {

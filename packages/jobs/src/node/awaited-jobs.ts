@@ -2,8 +2,7 @@ import type { ApplicationId, NodeId } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node/internal'
 import type { Attempt } from '../attempts/attempt.ts'
 import { putAheadMax } from '../queries/put-ahead.ts'
-import { frameOf } from '../queries/query-frames.ts'
-import type { JobQuery } from '../queries/query-table.ts'
+import { frameOf, type JobQuery, type QueryFrame } from '../queries/query-table.ts'
 import type { Child, Children } from '../waiters/handler-waits.ts'
 import type { BorrowRequest } from '../workers/slot-loans.ts'
 import type { JobHost } from './ports.ts'
@@ -81,11 +80,8 @@ export class AwaitedJobs implements Children {
     return this.#request(node, frameOf(query))
   }
 
-  /** Resolves with null after a failure, which must not end the wait. A node of c972ca16 knows none of these requests. */
-  async #request(
-    node: NodeId,
-    request: BorrowRequest | ReturnType<typeof frameOf>,
-  ): Promise<unknown> {
+  /** Resolves with null after a failure, which must not end the wait. */
+  async #request(node: NodeId, request: BorrowRequest | QueryFrame): Promise<unknown> {
     try {
       return await this.#dependencies.channel().request(node, request, { timeoutMs })
     } catch {

@@ -11,7 +11,7 @@ import {
   authorizeJob,
   denialOf,
 } from '../queries/job-access.ts'
-import { type QueryFrame, queryOf } from '../queries/query-frames.ts'
+import { isVerb, type QueryFrame } from '../queries/query-table.ts'
 import type { ControlRequest } from '../queries/queue-control.ts'
 import type { ResultRequest } from '../waiters/job-reporter.ts'
 import type { WatchRequest } from '../waiters/job-watches.ts'
@@ -151,11 +151,7 @@ export class JobControl {
         return this.#stop(request, caller).catch(this.#keepCode)
       case 'result':
         return this.#resultOf(request, caller).catch(this.#keepCode)
-      case 'query':
       case 'manage':
-      case 'refresh':
-      case 'select':
-      case 'page':
         return this.#answer(request, caller).catch(this.#keepCode)
       default:
         throw frames.unsupported('unknown job control request')
@@ -247,10 +243,9 @@ export class JobControl {
     }
   }
 
-  async #answer(frame: QueryFrame, caller: Caller): Promise<unknown> {
+  async #answer(query: QueryFrame, caller: Caller): Promise<unknown> {
     const { queries, frames } = this.#dependencies
-    const query = queryOf(frame)
-    if (query === null) throw frames.unsupported('unknown job query')
+    if (!isVerb(query.verb)) throw frames.unsupported('unknown job query')
     return await queries.answer(query, caller)
   }
 

@@ -14,7 +14,7 @@ export interface CountRequest extends Scan {
 interface CountPage {
   readonly counts?: readonly JobCounts[]
   readonly groups?: readonly (readonly [group: string | null, count: number])[]
-  /** The message ids behind `counts`, or behind each entry of `groups`. A node of c972ca16 sends neither. */
+  /** The message ids behind `counts`, or behind each entry of `groups`. */
   readonly idsByState?: readonly (readonly [application: string, state: JobState, ids: string[]])[]
   readonly idsByGroup?: readonly (readonly string[])[]
   readonly isPartial?: boolean

@@ -20,8 +20,7 @@ import { checkMessageId } from './job-arguments.ts'
 import { JobLists, type JobListsDependencies } from './job-lists.ts'
 import { ClusterJobs, type ClusterJobsDependencies } from './jobs.ts'
 import type { ParseEnvelope } from './ports.ts'
-import { frameOf } from './query-frames.ts'
-import type { JobQuery } from './query-table.ts'
+import { frameOf, type JobQuery } from './query-table.ts'
 import { StoreFinder } from './store-finder.ts'
 import { StoredSchedules, type StoredSchedulesDependencies } from './stored-schedules.ts'
 
@@ -110,7 +109,7 @@ export class JobInspector {
       .filter((one) => denialOf(one, ownAccess()) === null)
   }
 
-  /** Asks a node which limits keep it from taking jobs. Resolves with null if it does not say, like one of c972ca16. */
+  /** Asks a node which limits keep it from taking jobs. Resolves with null if it does not respond. */
   async limitsOf(node: string): Promise<{ application: string; limit: WorkerLimit }[] | null> {
     const answer = await this.#dependencies
       .channel()

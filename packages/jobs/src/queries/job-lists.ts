@@ -122,10 +122,8 @@ export class JobLists {
     const query = { verb: 'countKept', application, group: group?.toWellFormed() } as const
     const kept: KeptCount[] = []
     for (let before = '~'; ;) {
-      const answer = (await this.#ask(store, { ...query, before })) ?? []
-      // A node of c972ca16 answers with the numbers of kept jobs alone.
-      if (Array.isArray(answer)) return { kept: answer as KeptCount[] }
-      const page = answer as KeptCountPage
+      const page = (await this.#ask(store, { ...query, before })) as KeptCountPage | null
+      if (page === null) return { kept }
       for (const [index, one] of page.kept.entries())
         kept.push({ ...one, count: one.count - repeatsIn(seen, page.ids?.[index]) })
       if (page.last === null) return { ...page, kept }

@@ -56,8 +56,8 @@ export interface PurgeRequest extends KeptScan {
 export interface KeptCountRequest {
   readonly application: string | undefined
   readonly group: string | undefined
-  /** `~`, or the `last` of the previous page. A node of c972ca16 does not send it, and expects only `kept`. */
-  readonly before?: string | undefined
+  /** `~`, or the `last` of the previous page. */
+  readonly before: string
 }
 
 export interface KeptCount {
@@ -143,34 +143,23 @@ export async function readKept(
 export async function countKept(
   { application, group, before }: KeptCountRequest,
   context: QueryContext,
-): Promise<KeptCountPage | KeptCount[]> {
+): Promise<KeptCountPage> {
   const { store, nowMs } = context
   const { lists } = store.records
   await enlistFirst(lists)
-  if (before !== undefined && group === undefined) {
+  if (group === undefined) {
     const counts = await inTurn(store, 'read', () => store.queues.countWithKept(nowMs, 'all '))
     const kept = counts.kept.map(([list, count]) => countOf(queueOf(list), count))
     return { stored: counts.stored, kept, last: null }
   }
   const queues = await queuesOf(store, tagsOf({ group }), { application })
-  const counted = (queue: Queue, count: number): KeptCount => {
-    if (group !== undefined) authorizeJob(queue, context)
-    return countOf(queue, count)
-  }
-  if (before === undefined) {
-    const counts: KeptCount[] = []
-    for (const queue of queues) {
-      const count = await lists.count(queue.list, nowMs)
-      if (count > 0) counts.push(counted(queue, count))
-    }
-    return counts
-  }
   const names = queues.map(({ list }) => list)
   const entries = await lists.entries(names, { from: '', before, limit: countPageSize })
   const current = entries.filter(({ expiresMs }) => expiresMs > nowMs)
   const byList = [...Map.groupBy(current, ({ id }) => id)]
+  for (const [list] of byList) authorizeJob(queueOf(list), context)
   return {
-    kept: byList.map(([list, { length }]) => counted(queueOf(list), length)),
+    kept: byList.map(([list, { length }]) => countOf(queueOf(list), length)),
     ids: byList.map(([, found]) => found.map(messageIdIn)),
     last: entries[countPageSize - 1]?.name ?? null,
   }

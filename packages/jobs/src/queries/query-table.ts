@@ -26,7 +26,6 @@ import { type CountOf, type ReportRequest, report, sharedCount } from './store-r
 /** The arguments of each verb. */
 interface Requests {
   identify: object
-  canSelect: object
   count: object
   sharedCount: CountOf
   report: ReportRequest
@@ -59,6 +58,13 @@ type Verb = keyof Requests
 type Paged = BulkRequest | CountRequest
 
 export type JobQuery = { [Name in Verb]: Requests[Name] & { readonly verb: Name } }[Verb] | Paged
+
+/** The control request that carries a query to another node. */
+export type QueryFrame = JobQuery & { readonly kind: 'manage' }
+
+export function frameOf(query: JobQuery): QueryFrame {
+  return { ...query, kind: 'manage' }
+}
 
 interface Entry<Request> {
   /** Set if the query changes jobs. */
@@ -93,8 +99,6 @@ function change<Request>(
 
 const queries: { readonly [Name in Verb]: Entry<Requests[Name]> } = {
   identify: open(({ store, self }) => store.queues.sharedId ?? `@${self}`),
-  // In a rolling deploy, a node of c972ca16 asks this before it sends a filter.
-  canSelect: open(() => ({ canSelect: true })),
   count: open(({ store, nowMs }) => store.queues.count(nowMs)),
   sharedCount: read(sharedCount),
   report: read(report),

@@ -4,8 +4,7 @@ import { isNodosumError, type NodeId } from '@nodosum/kernel'
 import { membersOf } from '@nodosum/messaging/internal'
 import { type JobChannel, sharedStoreApplication } from '../workers/job-channel.ts'
 import type { Directory } from '../workers/ports.ts'
-import { frameOf } from './query-frames.ts'
-import { isChange, type JobQuery } from './query-table.ts'
+import { frameOf, isChange, type JobQuery } from './query-table.ts'
 
 /** The applications that nodes with a store announce, for handoffs. */
 const memoryStoreApplication = 'nodosum.store.memory'

@@ -17,7 +17,7 @@ export interface KeyRelease {
   readonly id: string
   readonly ticket: number
   readonly isDone: boolean
-  /** Who has used the key. Absent from earlier releases. */
+  /** Who has used the key. */
   readonly caller?: string
 }
 
@@ -58,8 +58,6 @@ export type JobMessage =
       readonly application: ApplicationId
       readonly isolation: number
       readonly count: number
-      /** Only for a rolling deploy: without it, a sender of c972ca16 withholds `upgraded` jobs. */
-      readonly isUpgraded: true
       /** The slots are lent to awaited jobs, which have at least this priority. */
       readonly priorityMin?: number
       /** The worker is shutting down, so the slots are only for jobs that no other worker can run. */
@@ -143,11 +141,10 @@ export function storeMembers(directory: Directory, storeId: string | null): read
   return storeId === null ? [] : membersOf(directory, sharedStoreApplication(storeId))
 }
 
-/** Announced by the nodes whose polls wake the workers of other nodes. Those of an earlier release do not. */
+/** Every node with a shared store announces this, because nodes of 669b96c8 take turns only with those that do. */
 export const turnsApplication = 'nodosum.store.turns' as ApplicationId
 
 /** The members that poll a shared store for each other. A draining one may have stopped polling. */
 export function turnTakers(directory: Directory, storeId: string | null): readonly NodeId[] {
-  const willing = new Set(directory.candidates(turnsApplication))
-  return storeMembers(directory, storeId).filter((node) => willing.has(node))
+  return storeId === null ? [] : directory.candidates(sharedStoreApplication(storeId))
 }

@@ -319,7 +319,6 @@ export class WorkerSlots {
       application: this.#handlers.application,
       isolation,
       count,
-      isUpgraded: true,
       ...(priorityMin !== undefined && { priorityMin }),
       ...(isLeaving?.() && { isLeaving: true as const }),
     } as const

@@ -13,7 +13,7 @@ export interface RateLimitedRequest {
   readonly application: string
 }
 
-/** True stands for the rate limit, which is all that c972ca16 reports and understands. */
+/** True stands for the rate limit. */
 export type RateLimitedReply = boolean | 'default-slots'
 
 export function workerStatus(

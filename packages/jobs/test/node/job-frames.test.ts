@@ -39,7 +39,7 @@ const postponed = {
 const later = { kind: 'postponed', delayMs: 7 } as const
 
 describe('an ending', () => {
-  // The frames are those of c972ca16.
+  // The frames are those of the last release.
   it.each<[Interruption, object]>([
     [{ ...later, why: 'requested', run: { isRequested: true, steps: 3 } }, postponed],
     [{ ...later, why: 'drain', run: {} }, postponed],

@@ -127,14 +127,13 @@ export class KeyLookups {
       const sentMs = scheduler.nowMs()
       const answer = (await owners
         .request(peer, { type: 'ask', ...route, idempotencyKey, view: view.hash })
-        .catch(() => 'early')) as Answer | null
+        .catch(() => 'early')) as Answer
       if (answer === 'early') {
         const sinceMs = silentSinceMs.get(peer) ?? sentMs
         silentSinceMs.set(peer, sinceMs)
         if (scheduler.nowMs() - sinceMs >= patienceMs) done.set(peer, false)
       } else silentSinceMs.delete(peer)
-      if (answer === null) done.set(peer, false)
-      else if (typeof answer === 'string') await waits.pause(retryMs, undefined)
+      if (typeof answer === 'string') await waits.pause(retryMs, undefined)
       else {
         if (answer.isDone) done.set(peer, answer.isSettled)
         if (!isKeyRecord(answer.record)) return answer.isSettled

@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto'
-import type { ControlChannel } from '@nodosum/kernel'
-import { type ApplicationId, isNodosumError, type NodeId } from '@nodosum/kernel'
+import type { ApplicationId, ControlChannel, NodeId } from '@nodosum/kernel'
 import { isInGroup } from '@nodosum/kernel/internal'
 import type { NodeContext } from '../base/node-context.ts'
 import { rendezvousOwner } from '../routing/rendezvous.ts'
@@ -10,13 +9,6 @@ const requestTimeoutMs = 3_000
 
 /** After this long as an owner, a node has been given its keys, even by peers that were slow to hear of it. */
 const settleMs = 30_000
-
-/** How a release without `nodosum.idempotency` rejects a request to it. */
-const unsupportedCodes = new Set([
-  'ERR_NODOSUM_NO_HANDLER',
-  'ERR_NODOSUM_ACL_DENIED',
-  'ERR_NODOSUM_LIMIT_PENDING',
-])
 
 /** The owners of an application's keys. A change of them makes a new object, also if they change back. */
 export interface KeyView {
@@ -35,8 +27,6 @@ export class KeyOwners {
   readonly #deps: KeyOwnersDependencies
   /** Bounded by `applicationsMax`. */
   readonly #views = new Map<ApplicationId, { view: KeyView; candidates: readonly NodeId[] }>()
-  /** Whether each peer supports the protocol, once its first request has ended. Bounded by the member list. */
-  readonly #support = new Map<NodeId, { bootId: string; isSupported: Promise<boolean> }>()
   #sinceMs: number
   #refutations = 0
 
@@ -93,27 +83,7 @@ export class KeyOwners {
     return this.#deps.directory.bootId?.(node) ?? ''
   }
 
-  forget(node: NodeId): void {
-    this.#support.delete(node)
-  }
-
-  /** Resolves with null if the peer's release copies no keys. It is asked only once, because it may log a denial. */
   async request(peer: NodeId, message: Copy | Ask): Promise<unknown> {
-    const bootId = this.bootOf(peer)
-    const known = this.#support.get(peer)
-    const isKnown = known?.bootId === bootId
-    if (isKnown && !(await known.isSupported)) return null
-    const reply = this.#deps.channel
-      .request(peer, message, { timeoutMs: requestTimeoutMs })
-      .catch((error: unknown) => {
-        if (!isNodosumError(error) || !unsupportedCodes.has(error.code)) throw error
-        this.#support.set(peer, { bootId, isSupported: Promise.resolve(false) })
-        return null
-      })
-    if (!isKnown) {
-      const isSupported = reply.then((answer) => answer !== null).catch(() => true)
-      this.#support.set(peer, { bootId, isSupported })
-    }
-    return await reply
+    return await this.#deps.channel.request(peer, message, { timeoutMs: requestTimeoutMs })
   }
 }

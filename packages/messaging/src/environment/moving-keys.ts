@@ -53,7 +53,6 @@ export class MovingKeys {
   }
 
   memberGone(node: NodeId): void {
-    this.owners.forget(node)
     this.#departed.set(node, this.owners.bootOf(node))
     for (const other of this.#departed.keys())
       if (this.#deps.directory.bootId?.(other) === undefined) this.#departed.delete(other)
