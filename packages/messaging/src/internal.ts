@@ -106,7 +106,7 @@ export {
 } from './receive/message-runner.ts'
 export { ClusterDirectory } from './routing/cluster-directory.ts'
 export { findNearest } from './routing/nearest.ts'
-export { rendezvousOwner, shareOf } from './routing/rendezvous.ts'
+export { ownerInGroup, shareOf } from './routing/rendezvous.ts'
 export { stateChannelOf } from './routing/state-channel.ts'
 export { canaryDraw, chooseByRule } from './send/choose-node.ts'
 export type { Fields } from './send/keyed-sends.ts'

@@ -1,7 +1,6 @@
 /** Gives the jobs of a node what they need from messaging: envelopes, routes, lanes, schemas and idempotency keys. */
 
 import type { ApplicationId } from '@nodosum/kernel'
-import { isInGroup } from '@nodosum/kernel/internal'
 import {
   type Application,
   type Environment,
@@ -9,9 +8,9 @@ import {
   isRule,
   keyReused,
   type NodeContext,
+  ownerInGroup,
   type PeerLinks,
   ReadyFailure,
-  rendezvousOwner,
   type StoredCall,
 } from '@nodosum/messaging/internal'
 import type { Outbox } from '../engine/outbox.ts'
@@ -66,12 +65,8 @@ export function nodeJobs(messaging: Messaging): Jobs {
       },
     },
     keys: {
-      ownerOf: ({ application, key }, group) => {
-        const all = directory.candidates(application as ApplicationId)
-        const members =
-          group === null ? all : all.filter((one) => isInGroup(directory.tags(one), group))
-        return rendezvousOwner(key, members)
-      },
+      ownerOf: ({ application, key }, group) =>
+        ownerInGroup(key, group, directory.candidates(application as ApplicationId), directory),
       verdictOn: (key) => environment.keyed.verdictOn(key),
       hold: (key) => environment.keyed.hold(key),
       errorOf: (verdict) => new ReadyFailure(verdict as Failure),

@@ -1,6 +1,6 @@
 /** Turns the target of a job into the route of its queue. */
 
-import type { NodeId } from '@nodosum/kernel'
+import type { ApplicationId, NodeId } from '@nodosum/kernel'
 import { type Group, isInGroup } from '@nodosum/kernel/internal'
 import {
   type Directory,
@@ -9,7 +9,7 @@ import {
   isPinnedId,
   isRule,
   otherGroup,
-  rendezvousOwner,
+  ownerInGroup,
   type StoredCall,
   shareOf,
   stateChannelOf,
@@ -38,20 +38,18 @@ export function routeOf(
     const group = groupOf(to, (key) => shareOf(key ?? `${job.id} ${job.attempts}`))
     if (group !== null) route.groups = [group, otherGroup(to, group)].filter((one) => one !== null)
     if (job.except !== undefined) route.except = job.except
-    if (to.kind !== 'any') {
+    if (to.kind !== 'any') route.chosen = true
+    if (to.kind !== 'any' && typeof to.key === 'string') {
+      const all = directory.candidates(job.application as ApplicationId)
+      for (const one of route.groups ?? [null])
+        route.node ??= ownerInGroup(to.key, one, all, directory)
+    } else if (to.kind !== 'any') {
       const nodes = eligibleNodes(route, job.application, directory)
       const untried = untriedNodes(route, job.application, directory).filter((node) =>
         nodes.includes(node),
       )
-      route.chosen = true
-      route.node =
-        typeof to.key !== 'string'
-          ? nearestOf(
-              untried.length > 0 ? untried : nodes,
-              parseRoute(job.route ?? '').node,
-              directory,
-            )
-          : rendezvousOwner(to.key, nodes)
+      const before = parseRoute(job.route ?? '').node
+      route.node = nearestOf(untried.length > 0 ? untried : nodes, before, directory)
     }
   }
   if (isPinnedId(job.id)) route.pinned = true

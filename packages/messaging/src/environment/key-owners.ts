@@ -1,8 +1,7 @@
 import { createHash } from 'node:crypto'
 import type { ApplicationId, ControlChannel, NodeId } from '@nodosum/kernel'
-import { isInGroup } from '@nodosum/kernel/internal'
 import type { NodeContext } from '../base/node-context.ts'
-import { rendezvousOwner } from '../routing/rendezvous.ts'
+import { ownerInGroup } from '../routing/rendezvous.ts'
 import type { Ask, Copy, KeyRoute } from '../wire/key-messages.ts'
 
 const requestTimeoutMs = 3_000
@@ -68,9 +67,7 @@ export class KeyOwners {
 
   ownerOf({ application, key, group }: KeyRoute, among?: readonly NodeId[]): NodeId | undefined {
     const { directory } = this.#deps
-    const all = among ?? directory.candidates(application)
-    const nodes = group === null ? all : all.filter((one) => isInGroup(directory.tags(one), group))
-    return rendezvousOwner(key, nodes)
+    return ownerInGroup(key, group, among ?? directory.candidates(application), directory)
   }
 
   /** Returns the key's owner if that is another node. */

@@ -1,9 +1,9 @@
 import type { ApplicationId } from '@nodosum/kernel'
-import { type Group, isInGroup, quoting } from '@nodosum/kernel/internal'
+import { type Group, quoting } from '@nodosum/kernel/internal'
 import { refusal, unservedFailure } from '../base/failure.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { AccessDecision, AccessRules, CallVerb, Session } from '../ports.ts'
-import { rendezvousOwner } from '../routing/rendezvous.ts'
+import { ownerInGroup } from '../routing/rendezvous.ts'
 import type { ReplyQueue } from '../session/reply-queue.ts'
 import type { Envelope } from '../wire/envelope.ts'
 import type { Failure } from '../wire/message-frames.ts'
@@ -121,13 +121,11 @@ export class Admission {
   /** Whether this node owns a routing key, according to its view of the cluster. */
   #owns(application: ApplicationId, key: string, group: Group | null): boolean {
     const { directory, drain, self } = this.#deps
-    const all = directory.candidates(application)
-    const members =
-      group === null ? all : all.filter((node) => isInGroup(directory.tags(node), group))
+    const owner = ownerInGroup(key, group, directory.candidates(application), directory)
     // A refusal would lose the call if no member is ready, or its sender has exited. State checks its keys itself.
-    if (this.#source.session.closed || (members.length === 0 && drain.stage === 'finishing'))
+    if (this.#source.session.closed || (owner === undefined && drain.stage === 'finishing'))
       return true
-    return rendezvousOwner(key, members) === self
+    return owner === self
   }
 
   #checkLoad(bytes: number, nowMs: number): Failure | null {

@@ -1,5 +1,31 @@
+import type { NodeId } from '@nodosum/kernel'
+import { type Group, isInGroup } from '@nodosum/kernel/internal'
+import type { Directory } from '../ports.ts'
+
 const prime = 0x01000193
 const primeSquared = Math.imul(prime, prime)
+
+/** Returns the nodes that belong to a group. The group null has all of them. */
+export function nodesInGroup(
+  group: Group | null,
+  nodes: readonly NodeId[],
+  directory: Pick<Directory, 'tags'>,
+): readonly NodeId[] {
+  return group === null ? nodes : nodes.filter((node) => isInGroup(directory.tags(node), group))
+}
+
+/**
+ * Returns the owner of a key within a group, or undefined if none of the nodes belongs to it. Callers, receivers,
+ * idempotency keys and jobs must agree on it, also with the nodes of the last release.
+ */
+export function ownerInGroup(
+  key: string,
+  group: Group | null,
+  nodes: readonly NodeId[],
+  directory: Pick<Directory, 'tags'>,
+): NodeId | undefined {
+  return rendezvousOwner(key, nodesInGroup(group, nodes, directory))
+}
 
 /**
  * Returns the owner of a key by rendezvous hashing (Thaler and Ravishankar, 1998). All nodes with the same

@@ -5,7 +5,7 @@ import {
   NodosumError,
   parseNodeId,
 } from '@nodosum/kernel'
-import { type Group, isInGroup } from '@nodosum/kernel/internal'
+import type { Group } from '@nodosum/kernel/internal'
 import {
   type Avoided,
   groupOf,
@@ -19,7 +19,7 @@ import type { PeerLinks } from '../links/peer-links.ts'
 import type { Directory } from '../ports.ts'
 import { equallyNear } from '../routing/nearest.ts'
 import { type NodeLoad, pickLeastLoaded } from '../routing/node-load.ts'
-import { rendezvousOwner, shareOf } from '../routing/rendezvous.ts'
+import { nodesInGroup, ownerInGroup, shareOf } from '../routing/rendezvous.ts'
 
 /** The node chosen for a call. */
 export interface Choice {
@@ -110,28 +110,35 @@ function chooseAmong(
   all: readonly NodeId[],
   rule: TargetRule,
   application: ApplicationId,
-  { directory, random }: RoutingDependencies,
+  deps: RoutingDependencies,
   avoided: Avoided,
   draw: number,
   loadOf: LoadOf,
 ): Choice | null {
-  const membersOf = (group: Group | null): readonly NodeId[] =>
-    group === null ? all : all.filter((node) => isInGroup(directory.tags(node), group))
-  let group = groupOf(rule, (key) => (key === null ? draw : shareOf(key)))
-  let members = membersOf(group)
-  if (members.length === 0 && group !== null) {
-    const other = otherGroup(rule, group)
-    if (other !== null) {
-      group = other
-      members = membersOf(group)
-    }
-  }
-  if (members.length === 0) return null
+  const group = groupOf(rule, (key) => (key === null ? draw : shareOf(key)))
+  const choice = chooseInGroup(group, all, rule, application, deps, avoided, loadOf)
+  if (choice !== null || group === null) return choice
+  const other = otherGroup(rule, group)
+  return other && chooseInGroup(other, all, rule, application, deps, avoided, loadOf)
+}
+
+function chooseInGroup(
+  group: Group | null,
+  all: readonly NodeId[],
+  rule: TargetRule,
+  application: ApplicationId,
+  { directory, random }: RoutingDependencies,
+  avoided: Avoided,
+  loadOf: LoadOf,
+): Choice | null {
   if (rule.kind === 'owner' && rule.key !== null) {
-    const owner = rendezvousOwner(rule.key, members)
-    if (owner === undefined || avoided.busy.has(owner)) throw noTarget(rule, application, directory)
+    const owner = ownerInGroup(rule.key, group, all, directory)
+    if (owner === undefined) return null
+    if (avoided.busy.has(owner)) throw noTarget(rule, application, directory)
     return { node: owner, group }
   }
+  const members = nodesInGroup(group, all, directory)
+  if (members.length === 0) return null
   const pick = (some: readonly NodeId[]): NodeId | undefined =>
     pickLeastLoaded(
       rule.kind === 'nearest' ? equallyNear(some, directory) : some,
