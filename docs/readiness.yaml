@@ -303,7 +303,7 @@ requirements:
   - id: 2.1.5
     requirement: idempotency keys and deduplication with a documented window
     status: done
-    where: packages/messaging/src/environment/idempotent-calls.ts
+    where: packages/messaging/src/idempotency/idempotent-calls.ts
     note: The owner of a key caches it for 10 minutes, and copies it to the next owner in a scale-up or drain. For requests the cache is in memory, so after a crash the next owner can run the handler again. With PostgreSQL, effects are deduplicated for 30 days.
     tests:
       - tests/calls/idempotency-keys.test.ts

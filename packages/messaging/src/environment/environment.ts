@@ -3,6 +3,7 @@ import type { PayloadCodec } from '@nodosum/kernel/codec'
 import type { NodeContext } from '../base/node-context.ts'
 import type { Enqueuer, OutboxPort } from '../base/outbox-port.ts'
 import { Waits } from '../base/waits.ts'
+import { IdempotentCalls } from '../idempotency/idempotent-calls.ts'
 import type { HandlerMiddleware } from '../middleware/handler-middleware.ts'
 import type { OutgoingChain } from '../middleware/outgoing-middleware.ts'
 import { BroadcastBudget } from '../overload/broadcast-budget.ts'
@@ -19,7 +20,6 @@ import type { PeerTraffic } from '../stats/peer-traffic.ts'
 import { DrainState } from './drain-state.ts'
 import { FreshView } from './fresh-view.ts'
 import { GapListeners } from './gap-listeners.ts'
-import { IdempotentCalls } from './idempotent-calls.ts'
 
 /** The state that the applications of one node share. */
 export interface Environment extends NodeContext {

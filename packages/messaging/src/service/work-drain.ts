@@ -1,6 +1,6 @@
 import type { Environment } from '../environment/environment.ts'
-import type { TopicDrain } from '../environment/topic-drain.ts'
 import type { PeerLinks } from '../links/peer-links.ts'
+import type { TopicDrain } from '../topics/topic-drain.ts'
 import type { DrainStage } from '../wire/drain-frames.ts'
 import type { ApplicationTable } from './application-table.ts'
 

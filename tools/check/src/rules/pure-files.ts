@@ -8,7 +8,7 @@ const ofMessaging = [
   'base/limit.ts',
   'base/retry-rule.ts',
   'base/target.ts',
-  'environment/idempotency-cache.ts',
+  'idempotency/idempotency-cache.ts',
   'overload/broadcast-budget.ts',
   'overload/memory-budget.ts',
   'policy/error-budget.ts',

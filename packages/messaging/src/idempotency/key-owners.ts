@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { hash as hashOf } from 'node:crypto'
 import type { ApplicationId, ControlChannel, NodeId } from '@nodosum/kernel'
 import type { NodeContext } from '../base/node-context.ts'
 import { ownerInGroup } from '../routing/rendezvous.ts'
@@ -54,7 +54,7 @@ export class KeyOwners {
     const known = this.#views.get(application)
     if (known?.candidates === candidates) return known.view
     const boots = candidates.map((node) => this.bootOf(node)).join()
-    const hash = createHash('sha256').update(boots).digest('base64url')
+    const hash = hashOf('sha256', boots, 'base64url')
     const view = known?.view.hash === hash ? known.view : { hash, owners: candidates }
     this.#views.set(application, { view, candidates })
     return view

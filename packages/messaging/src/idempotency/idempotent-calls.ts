@@ -1,19 +1,19 @@
 import { type ApplicationId, isNodosumError, type Scheduler } from '@nodosum/kernel'
 import type { EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
 import { BoundedMap, isThenable, type TableSizes } from '@nodosum/kernel/internal'
+import { callerOf } from '../base/caller.ts'
 import { declaredFailure, keyReused, ReadyFailure, refusal } from '../base/failure.ts'
 import { fingerprintOf } from '../base/fingerprint.ts'
 import { messagingLimit } from '../base/limit.ts'
 import type { OutboxPort } from '../base/outbox-port.ts'
-import type { JobKey } from '../base/stored-keys.ts'
+import type { JobKey, KeyedWork } from '../base/stored-keys.ts'
 import type { RequestHandler } from '../contracts/handler.ts'
-import type { HandlerContext } from '../contracts/handler-context.ts'
+import type { HandlerContext, KeyedPassage } from '../contracts/handler-context.ts'
 import type { MessagingOptions } from '../options.ts'
 import type { Envelope } from '../wire/envelope.ts'
 import type { CallResult, KeyRoute } from '../wire/key-messages.ts'
 import { type Failure, shortFailure } from '../wire/message-frames.ts'
 import { type CacheEntry, compactResult, IdempotencyCache, idOf } from './idempotency-cache.ts'
-import { KeyedCall } from './keyed-call.ts'
 import type { MovingKeys } from './moving-keys.ts'
 
 const recentJobsMax = 10_000
@@ -42,6 +42,64 @@ interface IdempotencyDependencies {
   readonly codec: PayloadCodec
   readonly messageBytesMax: number
   readonly outbox: OutboxPort
+}
+
+/** Takes a call with an idempotency key through the middleware, and finds out who its caller is. */
+class KeyedCall implements KeyedPassage, KeyedWork {
+  caller: string | null = null
+  outcome: (() => unknown) | null = null
+  readonly key: JobKey
+  readonly #context: HandlerContext
+  readonly #handle: () => unknown
+  readonly #callerNames: readonly string[]
+
+  /** @param handle runs the handler inside the middleware */
+  constructor(
+    key: JobKey,
+    context: HandlerContext,
+    handle: () => unknown,
+    callerNames: readonly string[],
+  ) {
+    this.key = key
+    this.#context = context
+    this.#handle = handle
+    this.#callerNames = callerNames
+    context.keyed = this
+  }
+
+  passed(): void {
+    this.caller = callerOf(this.#context.headers, this.#context.locals, this.#callerNames)
+  }
+
+  /** Runs the key's first call. */
+  run(): unknown {
+    if (this.#context.middleware === null) this.passed()
+    return this.#handle()
+  }
+
+  /**
+   * Answers with the first call's outcome, unless middleware refuses the call or its caller is another.
+   *
+   * @param firstCaller undefined if the key's record does not say
+   */
+  async repeat(firstCaller: string | undefined, first?: () => unknown): Promise<unknown> {
+    const outcome = (): unknown => {
+      if (firstCaller !== undefined && firstCaller !== this.caller) throw keyReused(this.key)
+      return first?.()
+    }
+    if (this.#context.middleware === null) this.passed()
+    else {
+      this.outcome = outcome
+      try {
+        const answer = await this.#handle()
+        if (this.caller === null) return answer
+      } catch (error) {
+        if (this.caller === null) throw error
+      }
+    }
+    // Middleware has shaped this outcome once already, so what it made of it this time is dropped.
+    return outcome()
+  }
 }
 
 /** Runs a handler once per idempotency key, and returns its result to every call with that key. */

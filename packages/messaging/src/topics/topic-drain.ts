@@ -1,5 +1,5 @@
 import { topicHandler } from '../base/current-handler.ts'
-import type { Environment } from './environment.ts'
+import type { Environment } from '../environment/environment.ts'
 
 const pollMs = 20
 
