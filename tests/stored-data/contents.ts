@@ -30,6 +30,7 @@ export interface Facts {
   history?: true
   postgresJobs?: { nextTickMs: number }
   groupLimit?: true
+  pausedSchedule?: true
 }
 
 export const cluster = 'shop'

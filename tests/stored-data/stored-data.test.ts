@@ -259,6 +259,7 @@ async function checkStoredJobs({ node, facts, poll }: Opened): Promise<void> {
   expect(again.status).toBe('kept')
   expect((await node.jobs.listSchedules()).schedules).toMatchObject([
     { id: 'acme', ...leapDays, nextMs: postgresJobs.nextTickMs, payload: payloadOf('tick') },
+    ...(facts.pausedSchedule ? [{ id: 'paused', ...leapDays, isPaused: true }] : []),
   ])
 }
 

@@ -207,6 +207,12 @@ async function storeGroupLimit(node: Node): Promise<void> {
   facts.groupLimit = true
 }
 
+async function storePausedSchedule(node: Node): Promise<void> {
+  await node.jobs.setSchedule(work.run, payloadOf('paused tick'), { id: 'paused', ...leapDays })
+  await node.jobs.pauseSchedule(work.run, 'paused')
+  facts.pausedSchedule = true
+}
+
 const shared = optionsOf(setUp, directory)
 const options: NodeOptions = {
   ...shared,
@@ -220,7 +226,7 @@ const parts =
   setUp === 'development'
     ? [storeDevelopment, storeLocks]
     : pool
-      ? [...jobParts, storePostgresJobs, storeGroupLimit, storeLocks]
+      ? [...jobParts, storePostgresJobs, storeGroupLimit, storePausedSchedule, storeLocks]
       : [storeGossipKeys, storeRevocations, ...jobParts, storeLocks]
 
 if (pool) await createPostgresTables(pool)
