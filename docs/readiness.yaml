@@ -274,7 +274,6 @@ requirements:
       - tests/jobs/events.test.ts
       - tests/jobs/across-runs.test.ts
       - tests/jobs/schedule-runs.test.ts
-      - chaos/test/stored/schedule-pause-upgrade.test.ts
       - tests/jobs/own-ids-and-steps.test.ts
       - tests/jobs/step-outcomes.test.ts
       - tests/jobs/queue-control.test.ts

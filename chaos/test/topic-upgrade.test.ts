@@ -1,5 +1,5 @@
 // @module-tag ci
-/** The last release knows no filters, stubs or fetches, and ends a session at an unknown frame. */
+/** Nodes of both releases filter their keyed topics for each other, without losing a message or a session. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -10,6 +10,7 @@ import { type Library, releasedLibrary, workspaceLibrary } from './guarantees/li
 
 const text = 'x'.repeat(1_000)
 const noiseCount = 100
+const everyPair = ['a > b', 'a > c', 'b > a', 'b > c', 'c > a', 'c > b']
 
 async function startReplica({ nodosum }: Library, nodeId: string, developmentDirectory: string) {
   const node = await nodosum.createNode({
@@ -67,12 +68,12 @@ it('keyed messages pass between the releases through an upgrade and a rollback',
       await settled([...replicas.values()].map(({ node }) => node))
     }
   }
-  const expectTraffic = async (filtered: readonly string[]): Promise<void> => {
+  const expectTraffic = async (): Promise<void> => {
     const all = [...replicas.values()]
     await filteredPairs(all)
     const sessions = () => all.flatMap((one) => all.map(({ node }) => one.sessionWith(node.id)?.id))
     const sessionsBefore = sessions()
-    await expect.poll(() => filteredPairs(all), { timeout: 20_000 }).toEqual(filtered)
+    await expect.poll(() => filteredPairs(all), { timeout: 20_000 }).toEqual(everyPair)
     for (const subscriber of all) {
       const room = `room ${++rooms}`
       const heard = await subscriber.hear(room)
@@ -88,11 +89,11 @@ it('keyed messages pass between the releases through an upgrade and a rollback',
   }
 
   await deploy(releasedLibrary(), 'a', 'b', 'c')
-  await expectTraffic([])
+  await expectTraffic()
   await deploy(workspaceLibrary, 'a', 'b')
-  await expectTraffic(['a > b', 'b > a'])
+  await expectTraffic()
   // What a and b knew of each other's earlier process must not outlive it.
   await deploy(releasedLibrary(), 'a')
   await deploy(workspaceLibrary, 'c')
-  await expectTraffic(['b > c', 'c > b'])
+  await expectTraffic()
 }, 120_000)

@@ -85,16 +85,11 @@ async function poll() {
   return { lost, failures, doubts, gaps, notes, isOpen: doubts.length + untested.length > 0 }
 }
 
-/** Fetches the comparison by method of what callers see. Earlier releases of Nodosum lack this route. */
+/** Fetches the comparison by method of what callers see. */
 async function compareCalls() {
   const { tag, errors, calls } = settings
   const query = new URLSearchParams({ id, tag: tag.name, value: tag.value, errors, calls })
-  try {
-    return await ask('GET', `api/v1/canary?${query}`)
-  } catch (error) {
-    if (error.status !== 404) throw error
-    return { unobserved: [`all nodes (the node at ${settings.url} is too old)`] }
-  }
+  return await ask('GET', `api/v1/canary?${query}`)
 }
 
 /** Polls the counters of all nodes. @returns the canary nodes that crashed, and those that are not serving */
@@ -157,8 +152,7 @@ async function ask(method, path) {
   const signal = AbortSignal.timeout(10_000)
   const answer = await fetch(new URL(path, settings.url), { method, headers, signal })
   if (answer.ok) return await answer.json()
-  const error = new Error(`${settings.url} returned ${answer.status} for ${method} ${path}`)
-  throw Object.assign(error, { status: answer.status })
+  throw new Error(`${settings.url} returned ${answer.status} for ${method} ${path}`)
 }
 
 function printable(text) {

@@ -3,8 +3,7 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { postgresStore } from '@nodosum/store'
-import * as nodosum from 'nodosum'
-import { contract, createNode, type EnqueueOptions, job } from 'nodosum'
+import { contract, createNode, type EnqueueOptions, event, job } from 'nodosum'
 import pg from 'pg'
 import { answerParent } from '../child.ts'
 import { dispatch, type OrderOf } from '../orders.ts'
@@ -54,10 +53,9 @@ const methods = {
   mail: mails.mail,
 }
 
-/** A release without events declares the subscribers as plain jobs. */
-const placed = (nodosum as Partial<typeof nodosum>).event?.('orders.placed', { payload: Task })
+const placed = event('orders.placed', { payload: Task })
 const contractOf = (subscriber: Subscriber) =>
-  contract(subscriber, { handle: placed ? job({ on: placed, ...retries }) : job(terms) })
+  contract(subscriber, { handle: job({ on: placed, ...retries }) })
 
 interface Context {
   readonly attempt: number
@@ -107,7 +105,7 @@ const node = await createNode({
   logLevel: 'silent',
   store: postgresStore(pool, { jobLeaseMs: 5_000 }),
   layers: { messaging: { drainNoticeMs: 50 } },
-  ...(placed && { subscribers: subscribers.map(contractOf) }),
+  subscribers: subscribers.map(contractOf),
   applications: [
     imports.implement({ page: run, image: run }, slots),
     payments.implement({ payment: awaitWebhook }, slots),
@@ -143,7 +141,6 @@ async function wake(name: string, id: string): Promise<boolean> {
 }
 
 async function emit(task: Task, ending: Ending): Promise<unknown> {
-  if (placed === undefined) throw new Error('this release has no events')
   const { orderingKey } = task
   if (ending === 'no transaction') return await node.emit(placed, task, { orderingKey })
   const transaction = await pool.connect()

@@ -40,15 +40,13 @@ export function contractsOf({ contract, message, request, streaming }: typeof no
 /** The payload of an event tells each subscriber what to do. */
 const Order = z.object({ billing: Job, search: Job })
 
-/** An event and its subscribers. A release without events declares the same methods as plain jobs. */
+/** An event and its subscribers. */
 export function eventsOf({ contract, event, job }: typeof nodosum) {
-  const placed = (event as typeof event | undefined)?.('orders.placed', { payload: Order })
-  const redeliveryMinMs = 20
-  const subscriber = () =>
-    placed ? job({ on: placed, redeliveryMinMs }) : job({ payload: Order, redeliveryMinMs })
+  const placed = event('orders.placed', { payload: Order })
+  const subscriber = () => job({ on: placed, redeliveryMinMs: 20 })
   const billing = contract('billing', { invoice: subscriber() })
   const search = contract('search', { index: subscriber() })
-  return { placed, billing, search, option: placed && { subscribers: [billing, search] } }
+  return { placed, billing, search, subscribers: [billing, search] }
 }
 
 /** One run of a handler. */

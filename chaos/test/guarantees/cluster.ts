@@ -314,7 +314,7 @@ export class Cluster {
     const options = {
       ...this.#optionsOf(name, port, hasTreasury ? [...commonRules, treasuryRule] : commonRules),
       ...this.#storeOption(library, network),
-      ...eventsOf(library.nodosum).option,
+      subscribers: eventsOf(library.nodosum).subscribers,
       applications: [
         ...applications,
         ...this.lists.implement(library),

@@ -20,15 +20,11 @@ export const workspaceLibrary: Library = { nodosum, store, state, rateLimit }
 export function releasedLibrary(): Library {
   const load = createRequire(join(buildRelease(), 'packages/nodosum/package.json'))
   // The facade does not depend on the adapters, so their name does not resolve from there.
-  const { createStore } = load('../adapters/src/express-rate-limit.ts')
+  const releasedRateLimit = load('../adapters/src/express-rate-limit.ts')
   return {
     nodosum: load('nodosum'),
     store: load('@nodosum/store'),
     state: load('nodosum/state'),
-    rateLimit: {
-      // By default, that release soon counts per process.
-      createStore: (node, options) =>
-        createStore(node, { ...options, timeoutMs: 15_000, failClosed: true }),
-    },
+    rateLimit: releasedRateLimit,
   }
 }

@@ -24,8 +24,6 @@ export const lockGuarantees = [
   },
   {
     name: 'callers that list several locks in opposite orders take turns, and each fencing token grows',
-    // The last release takes one name.
-    appliesTo: ({ history }) => history !== 'mixed releases',
     async check(scene) {
       const names = [scene.newId(), scene.newId()]
       const sets: LeaseSet[] = []

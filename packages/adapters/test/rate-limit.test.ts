@@ -6,7 +6,7 @@ import { describe, expect, it, vi } from 'vitest'
 import { rendezvousOwner } from '../../messaging/src/routing/rendezvous.ts'
 import { createStore, type ExpressStore, type RateLimitOptions } from '../src/express-rate-limit.ts'
 import { createStorage } from '../src/nestjs-throttler.ts'
-import { clock, operations } from '../src/rate-limit/counter.ts'
+import { clock } from '../src/rate-limit/counter.ts'
 import { encodeBatch, keyOf, parseCommands, parseCounter } from '../src/rate-limit/wire.ts'
 import { createLimiter } from '../src/rate-limiter-flexible.ts'
 import { startCluster } from './rate-limit-cluster.ts'
@@ -302,11 +302,6 @@ describe('a rate-limit store', { timeout: 120_000 }, () => {
     ]) {
       expect(parseCounter(value)).toBeNull()
     }
-  })
-
-  it('accepts the operations that release c972ca16 sends as a read', () => {
-    const sent = encodeBatch([['key', operations.read, 1_000, 9, 0, 3, operations.add]])
-    expect(parseCommands(sent)[0]?.slice(0, 6)).toEqual(['key', operations.add, 1_000, 9, 0, 3])
   })
 
   it('rejects invalid options, a reused name or store, and malformed requests', async () => {

@@ -174,7 +174,8 @@ it('a node that has not joined asks for a retry of an older session', async () =
 })
 
 it.each([
-  ['the previous release', { read: [], operate: [], payloads: [] }, 200],
+  ['a table that reaches back to it', { read: [], completeFromMs: 0 }, 200],
+  ['a table without a time', { read: [], operate: [], payloads: [] }, 401],
   ['a malformed table', { read: [], completeFromMs: 'x' }, 401],
   ['no table', null, 401],
 ])('judges an older session if its only peer responds with %s', async (_, table, status) => {

@@ -77,7 +77,7 @@ const cases = [
   ...runtimeCases(wholeNode, registry, newPlainProject, newToolProject),
   ...dependencyCases(newProject),
   ...facadeCases(root, newProject),
-  // The oldest version on which the last release runs. Node 20 lacks built-ins that the packages import.
+  // An unsupported version that can still load the packages. Node 20 lacks built-ins that they import.
   ...commandCases(newProject, oldNode('22.18.0')),
   importCase(packages, everything),
   ...pageCases(pages, newProject, ran),

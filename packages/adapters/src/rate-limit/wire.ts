@@ -43,11 +43,6 @@ export function encodeBatch(batch: unknown): Buffer {
   return Buffer.from(JSON.stringify(batch))
 }
 
-/** Release c972ca16 sends each operation above `sliding` as a `read`, with the real operation at the end. */
-function unwrapOperation(command: unknown): unknown {
-  return Array.isArray(command) && command.length > 6 ? command.with(1, command[6]) : command
-}
-
 function decodeBatch(bytes: unknown): unknown {
   try {
     return Buffer.isBuffer(bytes) ? JSON.parse(bytes.toString()) : null
@@ -58,10 +53,8 @@ function decodeBatch(bytes: unknown): unknown {
 
 export function parseCommands(bytes: unknown): readonly Command[] {
   const payload = decodeBatch(bytes)
-  if (Array.isArray(payload) && payload.length <= batchMax) {
-    const commands = payload.map(unwrapOperation)
-    if (commands.every(isCommand)) return commands
-  }
+  if (Array.isArray(payload) && payload.length <= batchMax && payload.every(isCommand))
+    return payload
   throw new NodosumError('ERR_NODOSUM_PAYLOAD_INVALID', 'malformed rate-limit request')
 }
 

@@ -66,8 +66,7 @@ export class EndedSessions {
   merge(table: unknown, wallMs: number): void {
     this.add(table, wallMs)
     if (!isObject(table) || !Array.isArray(table.read)) return
-    // A node that sends no time accepts sessions of any age, and they must outlast its upgrade.
-    const { completeFromMs = 0 } = table
+    const { completeFromMs } = table
     if (typeof completeFromMs === 'number' && Number.isSafeInteger(completeFromMs))
       this.#completeFromMs = Math.min(this.#completeFromMs, completeFromMs)
   }

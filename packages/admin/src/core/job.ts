@@ -75,10 +75,6 @@ export interface JobPage<Row = Job> {
   readonly missing?: readonly MissingNode[] | undefined
   /** Set if the access rules limit this node to the jobs that it may send. Others are omitted. */
   readonly isRestricted?: true | undefined
-  /** Confirms a filter by id, group, schedule or time. The CLI and dashboard of c972ca16 require it. */
-  readonly isFiltered?: true | undefined
-  /** Confirms `newestFirst`. The CLI of c972ca16 requires it. */
-  readonly isNewestFirst?: true | undefined
 }
 
 /** The number of jobs in each group. */

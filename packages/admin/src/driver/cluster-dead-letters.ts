@@ -199,15 +199,6 @@ export class ClusterDeadLetters {
           ? this.#handleLocally(request)
           : this.#node.ask(node, onBehalfOf(this.#user, request), { timeoutMs: requestTimeoutMs }),
       )
-      // A node has no result for an operation that it does not know.
-      if (
-        typeof answer !== 'string' &&
-        request.letters.what === 'errors' &&
-        answer.result === undefined
-      ) {
-        reasons.push([node, 'runs an older release; use nodosum dead-letters'])
-        continue
-      }
       if (typeof answer !== 'string')
         return {
           node,

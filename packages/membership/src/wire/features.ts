@@ -5,10 +5,7 @@
 import { ByteWriter } from '@nodosum/kernel'
 import { ByteReader } from '@nodosum/kernel/internal'
 
-/** Always set, because release c972ca16 tells a member of its quarantine only if it has this bit. */
-const quarantineNoticeBit = 1
-/** Without it, release c972ca16 assumes that a member has a disk if it has one itself. */
-const disklessBit = 2
+/** Do not reuse 1 and 2, which nodes of 669b96c8 set. */
 const diskBit = 4
 
 /** The limit of a DNS label, and so of a pod's host name. */
@@ -28,7 +25,7 @@ export interface ProcessFacts {
 
 export function encodeExtension({ hasDisk, process: place }: ProcessFacts): Uint8Array {
   const writer = new ByteWriter()
-  writer.u8(quarantineNoticeBit | (hasDisk ? diskBit : disklessBit))
+  writer.u8(hasDisk ? diskBit : 0)
   if (place !== undefined) {
     writer.varint(place.pid)
     writer.text(printable(place.host).slice(0, hostLengthMax))

@@ -14,7 +14,7 @@ export const sessionIdBytes = 8
 
 /**
  * The bits of the features that every peer must have: tunnels (1), topics (2) and the agreement on a drain (4).
- * Release c972ca16 uses each only if its peer sets the bit.
+ * The handshake refuses a peer that lacks one.
  */
 export const requiredFeatures = 0b111
 

@@ -1,6 +1,5 @@
 /** The filters that lists, counts and changes of many jobs share. */
 import { z } from 'zod'
-import type { JobPage } from '../../core/job.ts'
 import type { Scope } from '../../options.ts'
 import type { JobSelection } from '../../ports.ts'
 import { Problem } from '../problem.ts'
@@ -56,8 +55,4 @@ export function selectionOf(
     ...(sinceMs !== undefined && { since: new Date(sinceMs) }),
     ...(untilMs !== undefined && { until: new Date(untilMs) }),
   }
-}
-
-export function confirmationOf(selection: JobSelection): Pick<JobPage, 'isFiltered'> {
-  return Object.keys(selection).length === 0 ? {} : { isFiltered: true }
 }

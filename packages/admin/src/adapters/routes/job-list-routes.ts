@@ -6,13 +6,12 @@ import { payloadRefusals, redactJobs } from '../../driver/job-redaction.ts'
 import { pausedQueues } from '../../driver/paused-queues.ts'
 import type { Scope } from '../../options.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
-import { confirmationOf, filters, selectionOf } from './job-filters.ts'
+import { filters, selectionOf } from './job-filters.ts'
 import { failedStores, restriction } from './job-gaps.ts'
 import { listJobs } from './job-list.ts'
 import {
   counts,
   groups,
-  isFiltered,
   isRestricted,
   keptState,
   methodName,
@@ -43,14 +42,15 @@ export function jobListRoutes(service: AdminService): readonly ApiRoute[] {
           applications: z.array(counts),
           missing: missing.optional(),
           paused,
-          isFiltered,
           isRestricted,
         }),
       },
       run: async ({ deadline, query, scopes }) =>
         Response.json({
-          ...confirmationOf(selectionOf(query, scopes)),
-          applications: await service.node.jobs.count(query),
+          applications: await service.node.jobs.count({
+            application: query.application,
+            ...selectionOf(query, scopes),
+          }),
           ...(query.group !== undefined && restriction(service)),
           ...failedStores(service),
           ...(await pausedQueues(service, deadline)),
@@ -131,8 +131,6 @@ export function jobListRoutes(service: AdminService): readonly ApiRoute[] {
         return Response.json({
           ...failedStores(service),
           ...restriction(service),
-          ...confirmationOf(selection),
-          ...(newestFirst && { isNewestFirst: true }),
           ...found,
           jobs: await redactJobs(service, found.jobs, scopes, deadline),
         })

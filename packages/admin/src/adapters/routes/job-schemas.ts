@@ -27,11 +27,6 @@ export const isRestricted: z.ZodType<true | undefined> = z
     'Set if the access rules limit this node to the jobs that it may send. Others are omitted.',
   )
 
-export const isFiltered: z.ZodType<true | undefined> = z
-  .literal(true)
-  .optional()
-  .describe('Confirms a filter by id, group, schedule or time')
-
 export const methodName: z.ZodString = z
   .string()
   .trim()
@@ -108,8 +103,6 @@ export const page: z.ZodType<JobPage<KeptJob>> = z.object({
     .describe('The `after` cursor for the next page; null on the last page'),
   missing: missing.optional(),
   isRestricted,
-  isFiltered,
-  isNewestFirst: z.literal(true).optional().describe('Confirms `newestFirst`'),
 })
 
 export const groups: z.ZodType<JobGroups> = z.object({
