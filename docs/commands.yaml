@@ -118,7 +118,7 @@
     - systemctl …
     - echo net.core.rmem_max=4194304 > /etc/sysctl.d/60-nodosum.conf
     - sysctl --system
-- reason: It reads a Linux counter, which benchmarks/src/tuning-trial.ts reads as well.
+- reason: It only reads a Linux counter.
   commands: [nstat -az UdpRcvbufErrors]
 - reason: It only generates random bytes.
   commands: [openssl rand …]

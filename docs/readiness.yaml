@@ -947,7 +947,7 @@ requirements:
   - id: 5.3.5
     requirement: QUIC flow control, window and packet sizes tuned by measurement
     status: done
-    where: benchmarks/src/sweep.ts
+    where: packages/transport-quic/src/options.ts
     docs: [docs/contributing/layers.md]
 
   # 6 Operations

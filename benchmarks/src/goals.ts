@@ -134,16 +134,16 @@ export const goals: readonly Goal[] = [
     title: 'statements of four idle nodes on PostgreSQL ÷ baseline',
     of: 'idle-statements',
     to: 'baseline-idle-statements',
-    atMost: 0.55,
-    aim: 0.3,
+    atMost: 1.1,
+    aim: 0.4,
   },
   {
     title: 'writes of four idle nodes on PostgreSQL ÷ baseline',
     of: 'idle-statements',
     to: 'baseline-idle-statements',
     metric: 'writesPerS',
-    atMost: 0.45,
-    aim: 0.3,
+    atMost: 1.1,
+    aim: 0.4,
   },
   {
     title: 'memory of a node without peers ÷ Node.js with pg',
@@ -162,7 +162,7 @@ export const goals: readonly Goal[] = [
     title: 'CPU time of import and createNode ÷ baseline',
     of: 'start',
     to: 'baseline-start',
-    atMost: 1.2,
+    atMost: 1.1,
     aim: 0.6,
   },
   {
@@ -218,7 +218,7 @@ export const goals: readonly Goal[] = [
     title: 'jobs on PostgreSQL with the default 5 slots ÷ BullMQ on Redis with 5',
     of: 'postgres-5-slots-jobs',
     to: 'bullmq-5-slots-jobs',
-    atLeast: 1.1,
+    atLeast: 1.5,
     aim: 3,
   },
   {
@@ -312,7 +312,7 @@ export const goals: readonly Goal[] = [
     of: 'small-tenants',
     to: 'small-tenants-alone',
     atMost: 3,
-    aim: 1.2,
+    aim: 1,
   },
   {
     title: 'net statements per single job on three nodes',

@@ -154,7 +154,7 @@ it('keyed traffic has its own tables and floors, and a rival needs only one of t
     run(subject, 0, { case: 'keyed-30', round, version: goalBaseline, figures })
   const runs = ['1', '2', '3', '4', '5'].flatMap((round) => [
     keyed('nodosum', round, { topicCpuUs: round === '1' ? 4_000 : 6_000, roomCpuUs: 6_000 }),
-    keyed('baseline', round, { topicCpuUs: 10_000, roomCpuUs: 10_000 }),
+    keyed('baseline', round, { topicCpuUs: 5_000, roomCpuUs: 6_000 }),
   ])
   runs.push(keyed('nats', '1', { topicCpuUs: 2_000 }), keyed('sharded', '1', { roomCpuUs: 1_500 }))
   const page = keyedPage(runs)
@@ -162,8 +162,8 @@ it('keyed traffic has its own tables and floors, and a rival needs only one of t
     '| NATS | 1 | 2,000 |  |  |  |  | 2 |',
     '| sharded Redis adapter | 1 | 1,500 |  |  |  |  | 4 |',
   ])
-  expect(page).toMatch(/per publish ÷ baseline \| 0\.600 .*at most 0\.55: \*\*missed/)
-  expect(page).toMatch(/per emit ÷ baseline \| 0\.600 .*at most 0\.7 \|/)
+  expect(page).toMatch(/per publish ÷ baseline \| 1\.200 .*at most 1\.15: \*\*missed/)
+  expect(page).toMatch(/per emit ÷ baseline \| 1\.000 .*at most 1\.15 \|/)
   expect(keyedSummary(runs)).toContain('| Socket.IO rooms, 30 processes, 50/s | **Nodosum** | 6 |')
   expect(speedRows(runs)).toEqual([
     '| publishes by key, 30 processes, 50/s: CPU ms per call | 6 | NATS **2** | 0 |',

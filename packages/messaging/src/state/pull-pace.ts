@@ -9,7 +9,7 @@ const pauseMaxMs = 15
 
 /**
  * Sizes the pages of one pull. At full speed, a handover takes all the CPU of both nodes, and each call for a
- * moving key waits for two large pages (`restart-trial.ts` in the benchmarks).
+ * moving key waits for two large pages.
  */
 export class PullPace {
   readonly #clock: Clock
