@@ -12,11 +12,14 @@ import type {
   StoredJob,
   StoredMessage,
 } from '@nodosum/kernel'
-import { type JobRecord, mergeCounts, noJobs } from '@nodosum/kernel/internal'
+import { type JobRecord, mergeCounts, noJobs, type Placement } from '@nodosum/kernel/internal'
 import type { SqlRow } from './postgres/sql-statement.ts'
 
 /** The smallest value of the `priority` column. */
 export const lowestPriority = -2_147_483_648
+
+/** The placement of a job that was stored without one. */
+export const unrouted: Placement = { route: 'unrouted', priority: 0, isRunning: false }
 
 /** Omitted filter fields are bound as null. */
 export function filterValues(filter: DeadLetterFilter): (string | number | null)[] {

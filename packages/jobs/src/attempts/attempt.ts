@@ -49,7 +49,7 @@ export interface ArrivedJob {
   readonly method: string | null
   /** 1 for the job's first attempt. */
   readonly number: number
-  /** Null if the job was pushed by a store without queues, or is part of an atomic broadcast. It then ends with its session. */
+  /** Null if the job is part of an atomic broadcast. It then ends with its session. */
   readonly terms: JobTerms | null
   readonly holder: Holder
 }

@@ -1,7 +1,6 @@
 import type { MessageToStore, StoredMessage, TimerHandle } from '@nodosum/kernel'
 import { parseRecord } from '../json-checks.ts'
 import type { OutboxDependencies } from '../ports.ts'
-import type { Queues } from '../store/queues.ts'
 import type { Rank } from './backlog.ts'
 import { type Claim, ClaimQueue, isAttempt, type PlannedClaim } from './claim-queue.ts'
 import { type ClaimedJob, parseQueueRoute } from './job-state.ts'
@@ -27,7 +26,6 @@ export interface ClaimerDependencies
   readonly state: OutboxState
   readonly lease: Lease
   readonly workers: Pick<Workers<never>, 'open'>
-  readonly queues: Queues
   nowMs(): number
   /** Resolves when the message is settled, and never rejects. Releases the slot. */
   dispatch(message: StoredMessage, claim: Claim): Promise<void>
@@ -139,8 +137,7 @@ export class Claimer {
     const queue = this.#queue(route)
     if (this.#capacity <= 0 || this.#isStopped) return null
     if (!isUrgent && this.#dependencies.onlyEnqueues?.()) return null
-    const isPushed = isUrgent || this.#dependencies.queues.only !== null
-    const claim = isPushed ? startNow(queue) : this.#claimInTurn(queue)
+    const claim = isUrgent ? startNow(queue) : this.#claimInTurn(queue)
     if (claim !== null) this.#count(queue, 1, bytes)
     return claim
   }
@@ -405,7 +402,7 @@ export class Claimer {
     queue: ClaimQueue,
     { mode, limit, slots }: PlannedClaim,
   ): Promise<readonly StoredMessage[]> {
-    const { queues, state, lease } = this.#dependencies
+    const { store, state, lease } = this.#dependencies
     const { name, route, backlog } = queue
     const [nowMs, mark] = [this.#dependencies.nowMs(), backlog.mark()]
     let priorityMin = isAttempt(mode) ? this.#nextPriority(queue) : undefined
@@ -413,7 +410,7 @@ export class Claimer {
       if (lent !== undefined) priorityMin = Math.max(lent, priorityMin ?? lent)
     const hasLease = isAttempt(mode) || route.state === 'lost'
     try {
-      const messages = await queues.rows.due({
+      const messages = await store.due({
         ...{ nowMs, limit, bytesMax: inFlightBytesMax, queue: name, priorityMin },
         untilMs: hasLease ? lease.untilMs(nowMs) : nowMs + rerouteLeaseMs,
         isAttempt: isAttempt(mode),

@@ -188,21 +188,15 @@ export class Completer<Call extends Envelope> {
     goesBehind: boolean,
     mayBeWoken = false,
   ): Promise<void> {
-    const { store, state, nowMs } = this.#dependencies
-    const { queues, has } = store
-    const next = {
+    const nowMs = this.#dependencies.nowMs()
+    await this.requeue(message, call, {
       to: 'queued',
       attempts: message.attempts - 1,
-      dueMs: nowMs() + delayMs,
+      dueMs: nowMs + delayMs,
+      deferredMs: Math.max(0, Math.ceil(delayMs) - shortPostponementMs),
       goesBehind,
-      ...(mayBeWoken && { wokenMs: nowMs() }),
-    } as const
-    const deferredMs = Math.max(0, Math.ceil(delayMs) - shortPostponementMs)
-    if (!has.queues || has.records || deferredMs === 0)
-      return await this.requeue(message, call, { ...next, deferredMs })
-    // A custom store defers the expiry only in a reschedule.
-    if (await this.#requeue(message, call, { ...next, dueMs: next.dueMs - deferredMs }))
-      await state.persist(() => queues.reschedule(message.id, next.dueMs))
+      ...(mayBeWoken && { wokenMs: nowMs }),
+    })
   }
 
   /**

@@ -254,9 +254,7 @@ export class Executor<Call extends Envelope> {
     call: Call,
     failure: Omit<DeliveryFailure, 'atMs'>,
   ): Promise<void> {
-    const { state, store, nowMs } = this.#dependencies
-    // A single queue cannot keep such jobs apart.
-    if (!store.has.queues) return await this.#fail(attempt, call, failure)
+    const { state, nowMs } = this.#dependencies
     state.counters.failed += 1
     // The node that has taken the claim has already recorded the crash.
     if (attempt.isClaimLost) return

@@ -146,7 +146,7 @@ export class Handoff<Sender> {
 export function toHandoff(message: LeavingJob, nowMs: number): HandoffMessage {
   const { id, application, payload, attempts, expiresMs, isWoken } = message
   const call = JSON.parse(message.envelope) as Envelope
-  // An extra attempt marks the next delivery as a redelivery in a store that keeps no history. Raise the limit to compensate.
+  // The format of a handoff has one more attempt and a limit raised by one, which the receiver takes back.
   const envelope = JSON.stringify({
     ...call,
     notBeforeMs: message.runAtMs ?? call.notBeforeMs,

@@ -17,7 +17,6 @@ export class Lease {
   onLost: ((message: StoredMessage) => void) | null = null
   readonly #durationMs: number
   readonly #store: JobStore
-  readonly #rows: Pick<JobStore, 'settle'>
   readonly #scheduler: Scheduler
   readonly #nowMs: () => number
   readonly #onError: (error: unknown) => void
@@ -37,9 +36,7 @@ export class Lease {
     scheduler: Scheduler,
     nowMs: () => number,
     onError: (error: unknown) => void,
-    rows: Pick<JobStore, 'settle'> = store,
   ) {
-    this.#rows = rows
     this.#store = store
     this.#scheduler = scheduler
     this.#nowMs = nowMs
@@ -62,12 +59,8 @@ export class Lease {
   settle(message: ClaimedJob, settlement: Settlement): Promise<boolean> {
     const { position, payload, dueMs } = message
     const untilMs = this.#renewedUntilMs.get(payload) ?? dueMs
-    const claim = expectedRow(
-      message,
-      untilMs,
-      settlement.kind !== 'delivered' && this.#store.has.bulkRenewal,
-    )
-    return this.#rows.settle(
+    const claim = expectedRow(message, untilMs, settlement.kind !== 'delivered' && this.isShared)
+    return this.#store.settle(
       position,
       // Every job is acked, and a literal is cheaper than a spread (benchmark `h2-stored-64`).
       settlement.kind === 'delivered'
@@ -94,9 +87,7 @@ export class Lease {
     const delayMs = Math.min(renewalIntervalMaxMs, this.#durationMs / renewalsPerLease)
     this.#timer = this.#scheduler.after(delayMs, () => {
       this.#timer = null
-      const dueMs = this.untilMs(this.#nowMs())
-      if (this.#store.has.bulkRenewal) this.#renewAll(dueMs).catch(this.#onError)
-      else for (const message of this.#held) this.#renew(message, dueMs).catch(this.#onError)
+      this.#renewAll(this.untilMs(this.#nowMs())).catch(this.#onError)
       this.#renewLater()
     })
   }
@@ -129,15 +120,5 @@ export class Lease {
   #isContested({ attempts, failures, dueMs }: StoredMessage): boolean {
     const hasLapsed = this.#nowMs() >= Math.max(dueMs, this.#confirmedUntilMs)
     return attempts > 1 || failures.length > 0 || hasLapsed
-  }
-
-  async #renew(message: StoredMessage, dueMs: number): Promise<void> {
-    const { attempts, failures } = message
-    const renewal = this.settle(message, { kind: 'postponed', dueMs, attempts, failures })
-    // Record the expiry before awaiting, because the write can take effect even if its response is lost.
-    this.#renewedUntilMs.set(message.payload, dueMs)
-    if (await renewal) return
-    this.#held.delete(message)
-    this.#renewedUntilMs.delete(message.payload)
   }
 }

@@ -84,8 +84,7 @@ export class LeavingBacklog<Call extends Envelope> {
         if (!hasStarted) return
         await turns.handOff(async () => {
           // The handler of a stopped job may still be running.
-          const isStopped =
-            store.has.queues && (await store.shared.find(message.id, nowMs())).length === 0
+          const isStopped = (await store.shared.find(message.id, nowMs())).length === 0
           if (isStopped || executor.running.find(message) === undefined) return
           const call = executor.startedCall(attempt)
           const envelope = updatedEnvelope(message.envelope, call) ?? message.envelope

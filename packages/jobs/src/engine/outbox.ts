@@ -33,7 +33,6 @@ import {
   requireGroupLimits,
 } from '../store/features.ts'
 import type { JobStore } from '../store/job-store.ts'
-import type { Queues } from '../store/queues.ts'
 import type { Claim } from './claim-queue.ts'
 import { Cleaner } from './cleaner.ts'
 import { Completer } from './completer.ts'
@@ -50,7 +49,6 @@ import { OutboxState } from './outbox-state.ts'
 import { appendWithOwnId, withOwnId } from './own-ids.ts'
 import { PoisonJobs } from './poison-jobs.ts'
 import { Poller } from './poller.ts'
-import { openQueues } from './queues.ts'
 import { Recorder } from './recorder.ts'
 import { markInDoubt } from './retry-policy.ts'
 import { Ticker } from './ticker.ts'
@@ -114,7 +112,6 @@ export class Outbox<
   readonly #dependencies: OutboxDependencies<Call, Letter>
   readonly #nowMs: () => number
   readonly #state: OutboxState
-  readonly #rows: Queues['rows']
   readonly #lease: Lease
   readonly #poller: Poller
   readonly #executor: Executor<Call>
@@ -137,12 +134,11 @@ export class Outbox<
     const nowMs = (): number => Math.floor(scheduler.wallMs())
     const pinnedPrefix = `pin-${hashText(self).toString(16)}.`
     const state = new OutboxState(store, logger, scheduler)
-    const given = dependencies.workers ?? localWorkers(pinnedPrefix)
-    const { queues, workers } = openQueues<Call>(store, given, pinnedPrefix, nowMs)
-    const lease = new Lease(store, scheduler, nowMs, state.reportError, queues.rows)
+    const workers = dependencies.workers ?? localWorkers(pinnedPrefix)
+    const lease = new Lease(store, scheduler, nowMs, state.reportError)
     this.#idPrefix = newBootId(random)
     const processId = `${self} ${this.#idPrefix}`
-    const shared = { ...dependencies, queues, workers, state, lease, nowMs, processId }
+    const shared = { ...dependencies, workers, state, lease, nowMs, processId }
     this.#poison = new PoisonJobs({
       store,
       scheduler,
@@ -155,7 +151,6 @@ export class Outbox<
       return settled
     }
     const poller = new Poller({ ...shared, dispatch })
-    this.#rows = queues.rows
     this.#workers = workers
     this.counter = new StoreCounter(shared)
     state.jobs.counter = this.counter
@@ -260,7 +255,7 @@ export class Outbox<
       else if (batch) stored.position = await this.#appendInBatch(batch, stored, transaction)
       else {
         const offered = offer ? { ...stored, claimOffer: offer } : stored
-        stored.position = await this.#rows.append(offered, transaction as SqlClient | undefined)
+        stored.position = await store.append(offered, transaction as SqlClient | undefined)
       }
     } catch (error) {
       this.#state.recordError(error)
@@ -307,7 +302,7 @@ export class Outbox<
       dueMs: dueMs === nowMs ? 0 : dueMs,
       placement: { route: 'unrouted', priority, orderingKey, isRunning: false },
     }
-    await this.#rows.append(queued)
+    await this.#dependencies.store.append(queued)
     this.#state.writeSucceeded()
     // The job is stored, so an error would only make the sender give it to a second node.
     if (isWoken)

@@ -4,6 +4,8 @@ import type { OutboxDependencies } from '../ports.ts'
 import { Claimer, type ClaimerDependencies } from './claimer.ts'
 import type { NewJobs } from './workers.ts'
 
+/** The longest time between polls while jobs may be pending. Wake-ups and due times cause earlier ones. */
+const pollIntervalMs = 500
 /** The shortest delay for a due time, so that jobs that are due close together share a poll. */
 const dueDelayMinMs = 10
 
@@ -23,8 +25,8 @@ type PollerDependencies = ClaimerDependencies & Pick<OutboxDependencies, 'turnTa
  * a shared store take turns, so each node wakes the workers of what it finds.
  */
 export class Poller {
-  /** False until the backlog of an earlier process is known, if a poll can show it. */
-  hasPolled: boolean
+  /** False until the backlog of an earlier process is known. */
+  hasPolled = false
   /** Gets the time of the next stored schedule after each poll. */
   onPolled: ((nextTickMs?: number) => void) | null = null
   readonly #dependencies: PollerDependencies
@@ -43,7 +45,6 @@ export class Poller {
 
   constructor(dependencies: PollerDependencies) {
     this.#dependencies = dependencies
-    this.hasPolled = dependencies.queues.only !== null
     dependencies.store.queues.watchKeys((job) => {
       if (!dependencies.state.isClosed) this.placed(job, 0, job.priority)
     })
@@ -64,20 +65,23 @@ export class Poller {
   }
 
   claimer(application: string): Claimer {
-    const name = this.#dependencies.queues.only?.application ?? application
-    let claimer = this.#claimers.get(name)
+    let claimer = this.#claimers.get(application)
     if (claimer === undefined) {
-      claimer = new Claimer(name, this.#dependencies, () => this.pollWithin(dueDelayMinMs))
-      this.#claimers.set(name, claimer)
+      claimer = new Claimer(application, this.#dependencies, () => this.pollWithin(dueDelayMinMs))
+      this.#claimers.set(application, claimer)
     }
     return claimer
   }
 
   /** Call when a job has been written to a queue. */
-  placed(queue: QueueName, dueMs: number, priority = 0, isUncommitted = false): void {
-    const { queues, lease, nowMs } = this.#dependencies
+  placed(
+    { application, route }: QueueName,
+    dueMs: number,
+    priority = 0,
+    isUncommitted = false,
+  ): void {
+    const { lease, nowMs } = this.#dependencies
     if (dueMs > 0) return this.pollWithin(Math.max(dueDelayMinMs, dueMs - nowMs()))
-    const { application, route } = queues.only ?? queue
     const claimer = this.claimer(application)
     const jobs = { count: 1, priority, isUncommitted }
     claimer.added(route, jobs)
@@ -106,9 +110,9 @@ export class Poller {
 
   pollWithin(delayMs?: number): void {
     if (delayMs === undefined && this.#timer !== null) return
-    const { queues, scheduler, state } = this.#dependencies
+    const { scheduler, state } = this.#dependencies
     const { turns } = this
-    const intervalMs = (turns && untilTurnMs(turns, restingPace, servedMs)) ?? queues.pollIntervalMs
+    const intervalMs = (turns && untilTurnMs(turns, restingPace, servedMs)) ?? pollIntervalMs
     const afterMs = Math.min(delayMs ?? intervalMs, intervalMs)
     const atMs = scheduler.nowMs() + afterMs
     if (atMs >= this.#nextPollMs || state.isClosed) return
@@ -148,16 +152,16 @@ export class Poller {
   }
 
   async #findReady(): Promise<void> {
-    const { queues, state, scheduler, nowMs } = this.#dependencies
+    const { store, state, scheduler, nowMs } = this.#dependencies
     const endings = [...this.#claimers.values()].map((claimer) => claimer.beginPoll())
     const setPauses = this.#dependencies.pauses?.beginRead()
-    const { ready, nextDueMs, nextTickMs, pauses, clockMs } = await queues.poll(nowMs())
+    const { ready, nextDueMs, nextTickMs, pauses, clockMs } = await store.queues.poll(nowMs())
     this.#clockOffsetMs = clockMs === undefined ? null : clockMs - scheduler.nowMs()
     this.#quietPolls = ready.length === 0 ? this.#quietPolls + 1 : 0
     setPauses?.(pauses)
     this.onPolled?.(nextTickMs)
     this.hasPolled = true
-    if (queues.only === null) state.readSucceeded()
+    state.readSucceeded()
     state.jobs.polled()
     for (const end of endings) end()
     for (const head of ready) this.claimer(head.application).wake(head.route, undefined, head)

@@ -121,9 +121,7 @@ export class JobInspector {
   /** Finds the stores of the live nodes. */
   async stores(): Promise<Store[]> {
     return (await this.#stores.all()).map(({ id, nodes, error }) => {
-      // A store without queues has dead letters, although it answers no job queries.
-      const isReadable = error === null || isNodosumError(error, 'ERR_NODOSUM_CONFIG_INVALID')
-      const problem = isReadable ? null : reasonOf(nodes[0], error)
+      const problem = error === null ? null : reasonOf(nodes[0], error)
       return { sharedId: id.startsWith('@') ? null : id, nodes, problem }
     })
   }

@@ -1,6 +1,5 @@
 /** Everything that a node can be asked about the jobs in its store, with who may ask and what is audited. */
 import type { AuditAction } from '@nodosum/kernel/internal'
-import { requireQueues } from '../store/features.ts'
 import { type BulkRequest, changeAll } from './change-all.ts'
 import { changeByAddress, changeByMessageId, type JobChange, stopJob } from './change-job.ts'
 import { findJob, getJob } from './find-job.ts'
@@ -137,7 +136,6 @@ export function isChange({ verb }: JobQuery): boolean {
 
 /** Resolves with null if the store does not have the job. */
 export async function answerQuery(query: JobQuery, context: QueryContext): Promise<unknown> {
-  requireQueues(context.store, 'node.jobs')
   if ('of' in query && query.of !== undefined) authorizeJob(query.of, context)
   return await (queries[query.verb] as Entry<JobQuery>).run(query, context)
 }

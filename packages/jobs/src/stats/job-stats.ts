@@ -174,9 +174,9 @@ export class JobStats {
   }
 
   #schedule(): void {
-    const { store, scheduler } = this.#dependencies
+    const { scheduler } = this.#dependencies
     this.#isStale = true
-    if (this.#timer !== null || this.#isCounting || this.#isClosed || !store.has.queues) return
+    if (this.#timer !== null || this.#isCounting || this.#isClosed) return
     this.#timer = scheduler.after(countIntervalMinMs, () => void this.#count())
   }
 

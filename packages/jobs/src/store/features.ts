@@ -20,10 +20,6 @@ export function requireRecords(store: JobStore): void {
     throw store.missing('records', 'a job with result, progress or keepMs', true)
 }
 
-export function requireQueues(store: JobStore, call: string): void {
-  if (!store.has.queues) throw noQueuesError(call)
-}
-
 /** A transaction, if one is given, needs a store in the caller's database. */
 export function checkTransaction(store: JobStore | null, transaction: unknown, call: string): void {
   if (transaction !== undefined && !store?.has.transactions) throw noTransactionsError(call)

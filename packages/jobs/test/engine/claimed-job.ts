@@ -6,13 +6,11 @@ import type { Executor } from '../../src/engine/executor.ts'
 import { Lease } from '../../src/engine/lease.ts'
 import { OutboxState } from '../../src/engine/outbox-state.ts'
 import type { Poller } from '../../src/engine/poller.ts'
-import { openQueues } from '../../src/engine/queues.ts'
 import { Recorder } from '../../src/engine/recorder.ts'
 import { fixedRoute, type Workers } from '../../src/engine/workers.ts'
 import type { Envelope, OutboxDependencies } from '../../src/ports.ts'
 import { completeStore } from '../../src/store/complete-store.ts'
 import type { JobStore } from '../../src/store/job-store.ts'
-import type { Queues } from '../../src/store/queues.ts'
 import { firstPage, job, noJitter, outboxDependencies } from '../fixtures.ts'
 import { type RecordingLogger, recordingLogger } from '../recording-logger.ts'
 import { type VirtualTime, virtualTime } from '../virtual-time.ts'
@@ -21,7 +19,6 @@ type Parts = ConstructorParameters<typeof Executor<Envelope>>[0]
 
 export interface ClaimedJob extends VirtualTime, Omit<Parts, 'scheduler' | 'deliver'> {
   readonly store: { -readonly [Name in keyof JobStore]: JobStore[Name] }
-  readonly queues: Queues
   readonly message: StoredMessage
   readonly call: Envelope
   readonly logger: RecordingLogger
@@ -66,7 +63,7 @@ export async function claimedJob({
   const placed = vi.fn()
   const parts = {
     ...outboxDependencies(store, scheduler),
-    ...openQueues(store, workers, 'pin-a.', nowMs),
+    workers,
     ...time,
     ...{ state, logger, onDeadLetter, random: noJitter },
     lease: new Lease(store, scheduler, nowMs, state.reportError),
@@ -83,6 +80,6 @@ export async function claimedJob({
       if (letter !== undefined) return { ...letter, state: 'dead' }
       return (await store.jobs({ nowMs: nowMs() }, firstPage))[0] ?? null
     },
-    routeAt: async (wallMs) => (await parts.queues.poll(wallMs)).ready[0]?.route,
+    routeAt: async (wallMs) => (await store.queues.poll(wallMs)).ready[0]?.route,
   }
 }

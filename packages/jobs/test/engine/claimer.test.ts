@@ -6,8 +6,7 @@ import type { Claim } from '../../src/engine/claim-queue.ts'
 import { Claimer } from '../../src/engine/claimer.ts'
 import { Lease } from '../../src/engine/lease.ts'
 import { OutboxState } from '../../src/engine/outbox-state.ts'
-import { openQueues } from '../../src/engine/queues.ts'
-import { localWorkers, type Route } from '../../src/engine/workers.ts'
+import type { Route } from '../../src/engine/workers.ts'
 import { completeStore } from '../../src/store/complete-store.ts'
 import { defaults, job, storeFailure } from '../fixtures.ts'
 import { virtualTime } from '../virtual-time.ts'
@@ -45,7 +44,6 @@ async function claiming(given: Partial<World> = {}) {
   })
   const store = completeStore({ ...inner, due, leaseMs: world.leaseMs })
   const state = new OutboxState(store, silentLogger, scheduler)
-  const { queues } = openQueues(store, localWorkers(''), '', nowMs)
   const demands: Record<string, number> = {}
   const notify = vi.fn()
   const release = () => {
@@ -78,13 +76,13 @@ async function claiming(given: Partial<World> = {}) {
   }
   const poll = async () => {
     const end = claimer.beginPoll()
-    const { ready } = await queues.poll(nowMs())
+    const { ready } = await store.queues.poll(nowMs())
     end()
     for (const head of ready) claimer.wake(head.route, undefined, head)
     claimer.schedule()
   }
   const dependencies = {
-    ...{ store, scheduler, state, queues, nowMs, dispatch, workers: { open } },
+    ...{ store, scheduler, state, nowMs, dispatch, workers: { open } },
     options: { ...defaults, deliveringMax: world.deliveringMax },
     lease: new Lease(store, scheduler, nowMs, state.reportError),
     self: 'worker-1',

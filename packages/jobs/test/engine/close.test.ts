@@ -1,24 +1,16 @@
-import { type MessageStore, silentLogger } from '@nodosum/kernel'
+import { silentLogger } from '@nodosum/kernel'
 import { silentAudit } from '@nodosum/kernel/internal'
 import { systemRandom } from '@nodosum/kernel/node'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
+import { sharedMemoryStore } from '../../../store/src/memory/memory-store.ts'
 import { simulatedScheduler } from '../../../testkit/src/index.ts'
 import { Outbox } from '../../src/engine/outbox.ts'
-
-/** A shared store, whose claims are leased, with no waiting messages. */
-const sharedStore: Partial<MessageStore> = {
-  leaseMs: 30_000,
-  figures: { pending: 0, dead: 0, bytes: 0, bytesMax: 1_000 },
-  append: async () => 1,
-  due: async () => [],
-  settle: async () => true,
-}
 
 describe('Outbox.close', () => {
   it('leaves no lease or poll timer that would keep the process alive', async () => {
     const scheduler = simulatedScheduler()
     const outbox = new Outbox({
-      store: sharedStore as MessageStore,
+      store: await sharedMemoryStore(30_000)(() => false).open(),
       self: 'a',
       options: {
         expiresInMs: 60_000,
@@ -40,9 +32,11 @@ describe('Outbox.close', () => {
       endingOf: () => expect.unreachable(),
     })
     await outbox.enqueue({ application: 'shop', payload: new Uint8Array(1) })
-    scheduler.runFor(1)
+    await vi.waitFor(() => {
+      scheduler.runFor(10)
+      expect(outbox.snapshot().delivered).toBe(1)
+    })
     await outbox.close()
-    expect(outbox.snapshot().delivered).toBe(1)
     expect(scheduler.pendingTimers).toBe(0)
   })
 })

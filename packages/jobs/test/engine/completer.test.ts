@@ -29,9 +29,10 @@ describe('Completer', () => {
   ])(
     'retries a job with %o %i ms after its second failure, at its priority',
     async (options, waitMs) => {
-      const { completer, message, call, stored, placed, queues, state, claimer } = await claimedJob(
-        { attempts: 2, call: { ...options, priority: 2 } },
-      )
+      const { completer, message, call, stored, placed, store, state, claimer } = await claimedJob({
+        attempts: 2,
+        call: { ...options, priority: 2 },
+      })
       await completer.fail(message, call, threw)
       const runAtMs = 1_000 + waitMs
       expect(await stored()).toMatchObject({
@@ -40,7 +41,7 @@ describe('Completer', () => {
         runAtMs,
         failures: [thrown],
       })
-      expect((await queues.poll(runAtMs)).ready).toMatchObject([{ ...queue, priority: 2 }])
+      expect((await store.queues.poll(runAtMs)).ready).toMatchObject([{ ...queue, priority: 2 }])
       expect(placed.mock.calls).toEqual([[queue, runAtMs, 2]])
       expect(state.snapshot().jobs).toMatchObject([{ retried: 1 }])
       expect(state.activity.report(undefined)).toMatchObject([{ errors: [{ count: 1 }] }])

@@ -91,23 +91,6 @@ describe('Lease', () => {
     expect(lease.isLapsing).toBe(false)
   })
 
-  it('renews by postponing in a store without queues, until the claim is stale', async () => {
-    const { lease, runFor, advance, settle } = leasing({ queues: undefined })
-    settle
-      .mockResolvedValueOnce(true)
-      .mockRejectedValueOnce(storeFailure())
-      .mockResolvedValue(false)
-    runFor(1_000)
-    await advance(1_000)
-    await lease.settle(message, { kind: 'delivered' })
-    expect(settle.mock.calls.map(([, settlement]) => settlement)).toMatchObject([
-      { kind: 'postponed', dueMs: 400, attempts: 1, claim: claimUntil(300) },
-      { dueMs: 500, claim: claimUntil(400) },
-      { dueMs: 600, claim: claimUntil(500) },
-      { kind: 'delivered', claim: claimUntil(300) },
-    ])
-  })
-
   it('leaves no timer when it closes', async () => {
     const { lease, scheduler } = leasing()
     await lease.renewDuring(message, Promise.resolve())

@@ -73,11 +73,6 @@ it('names a failed node only if no live node has its store', () => {
   expect(inspector.unreachable()).toEqual([{ node: 'b', reason: 'failed' }])
 })
 
-it('offers a store without queues for its dead letters', async () => {
-  const { inspector } = jobsWith({ a: { fault: rejecting('ERR_NODOSUM_CONFIG_INVALID') } })
-  expect(await inspector.stores()).toContainEqual({ sharedId: null, nodes: ['a'], problem: null })
-})
-
 it('reads each store of fixed peers once, also while a peer is down', async () => {
   const down = { store: own, fault: rejecting('ERR_NODOSUM_REQUEST_TIMEOUT') }
   const peers = { a: { store: own }, b: { store: other }, c: { store: other }, down }

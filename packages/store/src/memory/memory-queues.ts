@@ -21,8 +21,6 @@ export interface Row extends StoredMessage {
   readonly groupTurn?: 'blocked' | number | undefined
 }
 
-export const unrouted: Placement = { route: 'unrouted', priority: 0, isRunning: false }
-
 /** Returns the fields of a row that is inserted or retried. */
 export function placed(
   before: Placement,

@@ -7,16 +7,8 @@ import {
   type StoredMessage,
   type StoreSource,
 } from '@nodosum/kernel'
-import { delayOf } from '../message-rows.ts'
-import {
-  deadLetterOf,
-  jobOf,
-  memoryQueues,
-  placed,
-  type Row,
-  readyRows,
-  unrouted,
-} from './memory-queues.ts'
+import { delayOf, unrouted } from '../message-rows.ts'
+import { deadLetterOf, jobOf, memoryQueues, placed, type Row, readyRows } from './memory-queues.ts'
 import {
   type MemoryTables,
   memoryRecords,

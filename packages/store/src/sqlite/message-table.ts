@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib'
 import type { MessageToStore } from '@nodosum/kernel'
 import { sqliteHint } from '../list-hint.ts'
-import { runAtOf } from '../message-rows.ts'
+import { runAtOf, unrouted } from '../message-rows.ts'
 import type { SqlRow } from '../postgres/sql-statement.ts'
 import { newEnvelope, type QueueStatement, queuedRow, queuedRowIf } from './queue-table.ts'
 import type { groupStatements } from './sqlite-group-rows.ts'
@@ -18,8 +18,6 @@ export const formatId = 0x4e_6f_64_6f
 /** A row without `died_ms` is waiting or in flight; a row with it is a dead letter. */
 const columns =
   'position, id, application, envelope, payload, accepted_ms, expires_ms, due_ms, attempts, failures, checksum'
-
-const newRow = "(?, ?, ?, ?, ?, ?, ?, ?, ?, '[]', ?)"
 
 /** Omitted filter fields are bound as null. */
 const filter =
@@ -84,21 +82,14 @@ export const statements = {
   createDead: 'CREATE INDEX IF NOT EXISTS dead ON messages (died_ms) WHERE died_ms IS NOT NULL',
   setId: `PRAGMA application_id = ${formatId}`,
   setVersion: `PRAGMA user_version = ${formatVersion}`,
-  // Releases the previous process's claims. Also makes undelayed messages due, in case the clock went back.
-  release: `UPDATE messages SET due_ms = ? WHERE position IN (
-    SELECT position FROM messages INDEXED BY due WHERE died_ms IS NULL AND due_ms > ? AND position <= ?
-      AND (attempts > 0 OR due_ms = accepted_ms) LIMIT ?)`,
   count: `SELECT (SELECT count(*) FROM messages INDEXED BY due WHERE died_ms IS NULL) AS pending,
     (SELECT count(*) FROM messages INDEXED BY dead WHERE died_ms IS NOT NULL) AS dead,
     coalesce((SELECT max(position) FROM messages), 0) AS last`,
-  append: `INSERT INTO messages (${columns}) VALUES ${newRow} ON CONFLICT (position) DO NOTHING`,
-  // Checks the size here, because max_page_count would also reject the updates needed to drain the store.
-  appendIfFits: `INSERT INTO messages (${columns}) SELECT ${newRow.slice(1, -1)} WHERE (${usedBytes}) <= ?`,
   // The position conflicts only when an append is repeated after its reply was lost.
-  appendAlways: `INSERT INTO messages (${columns}) VALUES ${newRow} ON CONFLICT (position) DO NOTHING`,
-  appendQueued: `${queuedRow} ON CONFLICT (position) DO NOTHING`,
-  appendQueuedIfFits: `${queuedRowIf} WHERE (${usedBytes}) <= ?`,
-  appendQueuedAlways: `${queuedRow} ON CONFLICT (position) DO NOTHING`,
+  append: `${queuedRow} ON CONFLICT (position) DO NOTHING`,
+  // Checks the size here, because max_page_count would also reject the updates needed to drain the store.
+  appendIfFits: `${queuedRowIf} WHERE (${usedBytes}) <= ?`,
+  appendAlways: `${queuedRow} ON CONFLICT (position) DO NOTHING`,
   due: `UPDATE messages SET due_ms = ?, attempts = attempts + 1 WHERE position IN (
       SELECT position FROM (
         SELECT position, length(payload) AS bytes,
@@ -108,16 +99,12 @@ export const statements = {
       WHERE total = bytes OR total <= ?)
     RETURNING *`,
   delivered: 'DELETE FROM messages WHERE position = ? AND died_ms IS NULL',
-  postponed:
-    'UPDATE messages SET due_ms = ?, attempts = ?, failures = ? WHERE position = ? AND died_ms IS NULL',
   dead: `UPDATE messages SET died_ms = ?, reason = ?, failures = ?, ${newEnvelope}
     WHERE position = ? AND died_ms IS NULL`,
   list: `${listDead('? IS NULL')}`,
   listByApplication: `${listDead('application = ?')}`,
   listById: `${listDead('id = ?')}`,
   payload: 'SELECT payload FROM messages WHERE position = ? AND died_ms IS NOT NULL',
-  revive: `UPDATE messages SET due_ms = ?, expires_ms = ?, attempts = 0, died_ms = NULL, reason = NULL
-    WHERE position = ? AND died_ms IS NOT NULL`,
   purge: `DELETE FROM messages WHERE rowid IN (SELECT rowid FROM messages WHERE ${filter} LIMIT ?)`,
   purgeById: `DELETE FROM messages WHERE rowid IN (SELECT rowid FROM messages WHERE id = ? AND ${filter} LIMIT ?)`,
   // Runs every minute, so it must read only the rows that it deletes.
@@ -141,8 +128,6 @@ export const statements = {
 
 /** Statements that add data. A nearly full disk rejects them, to leave space for the others. */
 export const needReserve: readonly StatementName[] = [
-  'appendQueued',
-  'appendQueuedIfFits',
   'append',
   'appendIfFits',
   'recordKey',
@@ -190,26 +175,28 @@ export function appendOperation(position: number, message: MessageToStore): Oper
   const { id, application, envelope, acceptedMs, expiresMs, dueMs, attempts } = message
   // Copy, because the caller may modify the buffer before the next transaction begins.
   const payload = Buffer.from(message.payload)
-  const { placement, failures = [] } = message
-  const statement = placement === undefined ? 'append' : 'appendQueued'
-  const operation: [string, ...SqlValue[]] = [
-    statement,
+  const { placement = unrouted, failures = [] } = message
+  return [
+    'append',
     position,
     id,
     application,
     envelope,
     payload,
+    Math.round(acceptedMs),
+    Math.round(expiresMs),
+    Math.round(dueMs),
+    attempts,
+    checksum(envelope, payload),
+    failures.length === 0 ? '[]' : JSON.stringify(failures),
+    placement.route,
+    placement.priority,
+    Number(placement.isRunning),
+    runAtOf(message),
   ]
-  operation.push(Math.round(acceptedMs), Math.round(expiresMs), Math.round(dueMs))
-  operation.push(attempts, checksum(envelope, payload))
-  if (placement === undefined) return operation
-  const { route, priority, isRunning } = placement
-  const history = failures.length === 0 ? '[]' : JSON.stringify(failures)
-  operation.push(history, route, priority, Number(isRunning), runAtOf(message))
-  return operation
 }
 
-/** The parameters of one row of `appendQueued`. */
+/** The parameters of one row of `append`. */
 const queuedWidth = queuedRow.split('?').length - 1
 
 /** Makes an append add nothing if more than `bytes` are in use. Its first row decides for all. */
@@ -224,8 +211,7 @@ export function withLimit([statement, ...values]: Operation, bytes: number): Ope
 export function withoutLimits([statement, ...values]: Operation): Operation {
   const name = statement.replace(/(IfFits|Always)?$/, 'Always')
   if (!statement.endsWith('IfFits')) return [name, ...values]
-  const width = Math.min(values.length, queuedWidth + 1)
-  return [name, ...values.filter((_, index) => (index + 1) % width !== 0)]
+  return [name, ...values.filter((_, index) => (index + 1) % (queuedWidth + 1) !== 0)]
 }
 
 export function hasValidChecksum(row: SqlRow): boolean {

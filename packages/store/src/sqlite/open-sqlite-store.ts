@@ -92,9 +92,8 @@ async function openThread(path: string, nowMs: number): Promise<OpenedFile> {
   try {
     const table = await prepare(thread, path)
     const values = [Math.round(nowMs), Math.round(nowMs), table.last]
-    const release = table.hasQueues ? 'releaseQueued' : 'release'
     const releaseClaims = (): Promise<number> =>
-      changeAllRows(async (limit) => (await thread.run([release, ...values, limit])) as number)
+      changeAllRows(async (limit) => (await thread.run(['release', ...values, limit])) as number)
     try {
       await releaseClaims()
       return { thread, table, releaseClaims: null }
@@ -136,15 +135,14 @@ async function prepare(thread: SqliteThread, path: string): Promise<OpenedTable>
   if (version === 0) {
     for (const name of creation) await thread.run([name])
   }
-  const table = {
-    ...(counts ?? (await countRows(thread))),
-    hasQueues: await extend(thread, queueMigration),
-  }
-  if (table.hasQueues) await extend(thread, { ...deadIndexes, ...groupIndexes })
+  const table = counts ?? (await countRows(thread))
+  await extend(thread, queueMigration)
+  await extend(thread, { ...deadIndexes, ...groupIndexes }).catch((error: unknown) => {
+    // The store works without these, and must open so that it can free space.
+    if (!isFull(error)) throw error
+  })
   // New jobs must go behind the turns that were drawn, also if the jobs with those positions are gone.
-  return table.hasQueues
-    ? { ...table, last: Math.max(table.last, Number(await query('lastTurn'))) }
-    : table
+  return { ...table, last: Math.max(table.last, Number(await query('lastTurn'))) }
 }
 
 async function countRows(thread: SqliteThread): Promise<OpenedTable> {
@@ -152,18 +150,17 @@ async function countRows(thread: SqliteThread): Promise<OpenedTable> {
   return counts as OpenedTable
 }
 
-/** Adds the missing columns and indexes. Returns false on a full disk, where the store must still open. */
+/** Adds the missing columns and indexes. */
 async function extend(
   thread: SqliteThread,
   additions: Readonly<Record<string, string>>,
-): Promise<boolean> {
+): Promise<void> {
   const present = (await thread.runAlone('schemaNames')) as unknown as readonly { name: string }[]
   const missing = Object.keys(additions).filter((one) => !present.some(({ name }) => name === one))
   if (present.some(({ name }) => name === 'ready')) missing.unshift('dropReady')
   const results = await Promise.allSettled(missing.map((name) => thread.run([name])))
   const failure = results.find((result) => result.status === 'rejected')
-  if (failure !== undefined && !isFull(failure.reason)) throw failure.reason
-  return failure === undefined
+  if (failure !== undefined) throw failure.reason
 }
 
 /** Replaces a damaged file with the recovered messages, and keeps the original as `.damaged-<time>`. */

@@ -86,8 +86,8 @@ export const queueStatements = {
   // A file that an earlier release has stored may have this index.
   dropReady: 'DROP INDEX ready',
   lastTurn: 'SELECT coalesce(max(turn), 0) FROM messages INDEXED BY due WHERE died_ms IS NULL',
-  // Like `release`, but a routed job keeps its backoff.
-  releaseQueued: `UPDATE messages SET due_ms = max(1, ?) WHERE position IN (
+  // Releases the previous process's claims. Also makes undelayed jobs without a route due, in case the clock went back.
+  release: `UPDATE messages SET due_ms = max(1, ?) WHERE position IN (
     SELECT position FROM messages INDEXED BY due WHERE died_ms IS NULL AND due_ms > max(1, ?) AND position <= ?
       AND (due_ms > ${maxDateMs} OR route = 'lost' OR route = 'unrouted'
         AND (attempts > 0 OR due_ms = accepted_ms OR due_ms > run_at_ms)) LIMIT ?)`,
@@ -103,7 +103,7 @@ export const queueStatements = {
       priority = coalesce(?, priority), running = ?, run_at_ms = coalesce(?, run_at_ms), expires_ms = expires_ms + ?,
       ${newEnvelope}, turn = iif(?, 0, turn)
     WHERE position = ? AND died_ms IS NULL`,
-  reviveQueued: `UPDATE messages SET route = ?, priority = coalesce(?, priority), running = 0, run_at_ms = ?,
+  revive: `UPDATE messages SET route = ?, priority = coalesce(?, priority), running = 0, run_at_ms = ?,
     due_ms = ?, expires_ms = ?, attempts = 0, died_ms = NULL, reason = NULL WHERE position = ? AND died_ms IS NOT NULL`,
   rewrite: `UPDATE messages SET envelope = ?, checksum = crc32(?, payload), priority = ?
     WHERE position = ? AND id = ? AND checksum = crc32(envelope, payload) AND iif(?, died_ms IS NOT NULL, ${pendingId})`,

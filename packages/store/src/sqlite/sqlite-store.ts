@@ -53,8 +53,6 @@ export interface OpenedTable {
   readonly dead: number
   /** The highest position or turn in the file. */
   readonly last: number
-  /** False if a full disk prevented the migration of a file from an earlier release. */
-  readonly hasQueues?: boolean
 }
 
 /** An open database file and its worker thread. */
@@ -92,9 +90,9 @@ export class SqliteStore implements MessageStore {
     (statement, values) => this.#run(statement, values) as Promise<Rows>,
   )
   readonly leaseMs = null
-  readonly records?: JobRecords | undefined
-  readonly #queues: SqliteQueues | undefined
-  readonly #woken: SqliteWakeUps | undefined
+  readonly records: JobRecords
+  readonly #queues: SqliteQueues
+  readonly #woken: SqliteWakeUps
   #thread: SqliteThread
   #releaseClaims: OpenedFile['releaseClaims']
   readonly #reopen: () => Promise<OpenedFile>
@@ -130,7 +128,6 @@ export class SqliteStore implements MessageStore {
     this.#sequence = { last: table.last }
     this.#pending = table.pending
     this.#dead = table.dead
-    if (table.hasQueues !== true) return
     this.records = new SqliteRecords({
       run: (statement, values) => this.#run(statement, values),
       isNearlyFull: () => this.#thread.measured > this.#options.bytesMax * recordsShare,
@@ -142,20 +139,19 @@ export class SqliteStore implements MessageStore {
       deleted: this.#onDeleted,
       isMostlyDead: () => this.#dead > this.#pending,
       deadVersion: () => this.#deadChanges + this.#restarts,
-      keptLists: async (prefix) => (await this.records?.lists.names(prefix)) ?? [],
+      keptLists: (prefix) => this.records.lists.names(prefix),
       woken: this.#woken,
       sequence: this.#sequence,
     })
   }
 
-  get queues(): JobQueues | undefined {
+  get queues(): JobQueues {
     return this.#queues
   }
 
   async jobs(
     ...[filter, page]: Parameters<NonNullable<MessageStore['jobs']>>
   ): Promise<readonly StoredJob[]> {
-    if (this.#queues === undefined) return []
     const group =
       filter.id === undefined && filter.state !== 'dead' ? filter.hint?.group : undefined
     if (group === undefined) return await this.#queues.list(filter, page)
@@ -170,7 +166,6 @@ export class SqliteStore implements MessageStore {
   async tallyGroup(
     ...[filter, page]: Parameters<NonNullable<MessageStore['tallyGroup']>>
   ): Promise<readonly GroupTally[] | null> {
-    if (this.#queues === undefined) return null
     const values = [filter.nowMs, ...groupValues(filter.group, filter, page)]
     return tallyOf((await this.#run('groupTally', values)) as Rows)
   }
@@ -202,7 +197,7 @@ export class SqliteStore implements MessageStore {
     const rows = messages.flatMap((one, index) =>
       appendOperation(positions[index] as number, one).slice(1),
     )
-    return this.#append(['appendQueued', ...rows], bytes, positions, false)
+    return this.#append(['append', ...rows], bytes, positions, false)
   }
 
   #append<Result>(
@@ -239,7 +234,7 @@ export class SqliteStore implements MessageStore {
       ? [step, step, queue.application, queue.route, wanted.priorityMin ?? lowestPriority]
       : [Math.round(nowMs)]
     if (this.#releaseClaims !== null) await this.#finishOpening()
-    if (this.#woken?.isLoaded === false) await this.#woken.load()
+    if (!this.#woken.isLoaded) await this.#woken.load()
     const [rows] = await runWithinSpace(limit, (most) =>
       this.#run(queue ? 'claim' : 'due', [Math.round(untilMs), ...which, most, bytesMax]),
     )
@@ -250,15 +245,15 @@ export class SqliteStore implements MessageStore {
       else await this.#deadLetterCorrupt(row.position as number, nowMs)
     }
     // A claim without a queue is for a handoff, which takes the mark along.
-    if (isAttempt && queue) for (const { id } of messages) this.#woken?.delete(id)
+    if (isAttempt && queue) for (const { id } of messages) this.#woken.delete(id)
     return messages.sort((one, other) => one.position - other.position)
   }
 
   settle(position: number, settlement: Settlement): Promise<boolean> {
     if (settlement.kind === 'postponed' || (settlement.kind === 'dead' && !settlement.isDiscarded))
       return this.#settleFailed(position, settlement)
-    this.#queues?.finishing(position, settlement.claim?.id ?? '')
-    this.#woken?.delete(settlement.claim?.id ?? '')
+    this.#queues.finishing(position, settlement.claim?.id ?? '')
+    this.#woken.delete(settlement.claim?.id ?? '')
     return this.#execute(['delivered', position], 0, this.#onDeleted)
   }
 
@@ -299,10 +294,8 @@ export class SqliteStore implements MessageStore {
     const envelope = (claim && mayGrow && settlement.envelope) || null
     const replaced = [envelope, envelope, envelope]
     if (settlement.kind === 'postponed') {
-      const { dueMs, deferredMs = 0 } = delayOf(settlement, this.#woken?.has(claim?.id ?? ''))
+      const { dueMs, deferredMs = 0 } = delayOf(settlement, this.#woken.has(claim?.id ?? ''))
       const values = [Math.round(dueMs), settlement.attempts, failures]
-      if (this.#queues === undefined)
-        return (await this.#run('postponed', [...values, position])) !== 0
       const { route = null, priority = null, isRunning = false } = settlement.placement ?? {}
       const placed = [
         route,
@@ -360,7 +353,7 @@ export class SqliteStore implements MessageStore {
   ): Promise<readonly DeadLetter[]> {
     const { id, application } = filter
     const group = groupOfLetters(filter)
-    if (group !== undefined && this.#queues !== undefined) {
+    if (group !== undefined) {
       const values = groupValues(group, { application, state: 'dead', nowMs: 0 }, { after, limit })
       return ((await this.#run('groupLetters', values)) as Rows).map(deadLetterOf)
     }
@@ -383,15 +376,9 @@ export class SqliteStore implements MessageStore {
   async revive(
     ...[position, dueMs, expiresMs, , queue]: Parameters<MessageStore['revive']>
   ): Promise<boolean> {
-    const values = [Math.round(dueMs), Math.round(expiresMs), position]
-    const changed = (await (this.#queues === undefined
-      ? this.#run('revive', values)
-      : this.#run('reviveQueued', [
-          queue?.route ?? 'unrouted',
-          queue?.priority ?? null,
-          Math.round(dueMs),
-          ...values,
-        ]))) as number
+    const placed = [queue?.route ?? 'unrouted', queue?.priority ?? null]
+    const times = [dueMs, dueMs, expiresMs].map(Math.round)
+    const changed = (await this.#run('revive', [...placed, ...times, position])) as number
     this.#pending += changed
     this.#addDead(-changed)
     return changed > 0
