@@ -1347,6 +1347,7 @@ requirements:
     note: N is the last release. Nodes of older releases are not supported.
     tests:
       - chaos/test/delivery/upgrade.test.ts
+      - chaos/test/stored/job-feature-upgrade.test.ts
       - chaos/test/stored/kept-job-upgrade.test.ts
       - chaos/test/lock-upgrade.test.ts
       - chaos/test/voter-upgrade.test.ts

@@ -12,6 +12,8 @@ import { memberOptions, type NodeEndpoint } from '../member-options.ts'
 export interface UpgradeSettings extends NodeEndpoint {
   readonly directory: string
   readonly database: pg.PoolConfig
+  /** If set, the nodes find each other through the store's table of nodes, instead of seeds. */
+  readonly secret?: string | undefined
   /** The interval of both kinds of schedule. */
   readonly everyMs: number
 }
@@ -23,14 +25,16 @@ export interface UpgradeOrder {
 /** A line of the file `journal`, which all processes share. */
 export interface UpgradeEntry {
   readonly event: 'accepted' | 'ran'
-  readonly kind: 'message' | 'job' | 'own id' | 'tick' | 'stored tick'
+  readonly kind: 'message' | 'job' | 'delayed job' | 'own id' | 'tick' | 'stored tick'
   /** For a tick, its planned time. */
   readonly name: string
   readonly isUpgraded: boolean
 }
 
 const settings = JSON.parse(process.argv[2] ?? '{}') as UpgradeSettings
-const { nodeId, directory, database, everyMs } = settings
+const { nodeId, directory, database, secret, everyMs } = settings
+/** Such a job outlasts the restart of its sender, so another release runs it. */
+const delayMs = 4_000
 const isUpgraded = process.env.CHAOS_RELEASE === undefined
 
 function write(event: UpgradeEntry['event'], kind: UpgradeEntry['kind'], name: string): void {
@@ -52,13 +56,16 @@ const work = nodosum.contract('work', {
 const implementation = work.implement({
   message: async (name) => void (await run(name.startsWith('own') ? 'own id' : 'message', name)),
   job: (name, { schedule }) =>
-    schedule ? run('stored tick', `${schedule.plannedAt.getTime()}`) : run('job', name),
+    schedule
+      ? run('stored tick', `${schedule.plannedAt.getTime()}`)
+      : run(name.startsWith('delayed') ? 'delayed job' : 'job', name),
 })
 
 const pool = new pg.Pool(database)
 await createPostgresTables(pool)
 const node = await nodosum.createNode({
-  ...memberOptions(settings, directory),
+  ...memberOptions(settings, directory, secret),
+  ...(secret !== undefined && { discovery: undefined }),
   store: postgresStore(pool),
   applications: [implementation],
   join: { expect: 2, timeoutMs: 60_000 },
@@ -76,9 +83,10 @@ async function accept(kind: UpgradeEntry['kind'], store: (name: string) => Promi
 }
 
 async function send(): Promise<void> {
-  for (; !isResting; await sleep(50)) {
+  for (; !isResting; await sleep(100)) {
     await accept('message', (name) => node.send(work.message, name))
     await accept('job', (name) => node.enqueue(work.job, name))
+    await accept('delayed job', (name) => node.enqueue(work.job, name, { delayMs }))
     await accept('own id', (id) => node.enqueue(work.message, id, { id }))
   }
 }

@@ -1,7 +1,11 @@
+// @module-tag ci
 /** Real processes on PostgreSQL are upgraded from the last release, rolled back and upgraded again. */
+import { randomBytes } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
+import { createPostgresTables } from '@nodosum/store'
+import pg from 'pg'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { loopbackEndpoints, ProcessHarness } from '../../src/process-harness.ts'
 import { buildRelease, releaseOptions } from '../../src/releases.ts'
 import type {
@@ -18,6 +22,7 @@ const patiently = { timeout: 120_000, interval: 200 }
 const everyMs = 1_000
 const names = ['a', 'b'] as const
 type Name = (typeof names)[number]
+const jobKinds = ['message', 'job', 'delayed job', 'own id'] as const
 
 class Journal {
   readonly #file: string
@@ -41,7 +46,7 @@ class Journal {
   }
 
   waiting(): string[] {
-    const ran = new Set(this.runs('message', 'job', 'own id'))
+    const ran = new Set(this.runs(...jobKinds))
     return this.entries('accepted').flatMap(({ name }) => (ran.has(name) ? [] : name))
   }
 
@@ -62,11 +67,31 @@ class Journal {
   }
 }
 
-it('both releases share jobs, own ids, pauses and schedules, and each job and tick runs once', {
-  timeout,
-}, async () => {
+/** Sets a database up as the release's manual says under "A role without CREATE". Resolves with that role's login. */
+async function restrictedLogin(owner: pg.Pool, database: pg.PoolConfig): Promise<pg.PoolConfig> {
+  const read = (file: string) => readFileSync(join(buildRelease(), file), 'utf8')
+  const grants = read('docs/production/postgresql.md').match(/^GRANT .* TO shop;$/gm) ?? []
+  const login = { ...database, user: `shop_${database.database}`, password: 'secret' }
+  await owner.query(read('packages/store/postgres/schema.sql'))
+  await owner.query(`CREATE ROLE ${login.user} LOGIN PASSWORD '${login.password}'`)
+  await owner.query(grants.join('\n').replaceAll('TO shop', `TO ${login.user}`))
+  const client = new pg.Client(login)
+  await client.connect()
+  onTestFinished(() => client.end())
+  for (const ddl of ['CREATE TABLE nodosum.more ()', 'ALTER TABLE nodosum.messages ADD more int'])
+    await expect(client.query(ddl)).rejects.toMatchObject({ code: '42501' })
+  return login
+}
+
+async function deployBothWays(role: 'owner' | 'restricted', discovery: 'seeds' | 'table') {
   const [released, upgraded] = [releaseOptions(buildRelease()), releaseOptions(null)]
-  const database = await createDatabase()
+  const owned = await createDatabase()
+  const owner = new pg.Pool(owned)
+  // `end` resolves before the connections have closed, and the server may stop first.
+  owner.on('error', () => undefined)
+  onTestFinished(() => owner.end())
+  const database = role === 'owner' ? owned : await restrictedLogin(owner, owned)
+  const secret = discovery === 'table' ? randomBytes(32).toString('base64') : undefined
   const harness = new ProcessHarness<UpgradeOrder>(program)
   onTestFinished(() => harness.end())
   const { directory } = harness
@@ -76,7 +101,7 @@ it('both releases share jobs, own ids, pauses and schedules, and each job and ti
   const ask = (name: Name, order: UpgradeOrder['order']) => harness.get(name).ask({ order })
   const start = (name: Name, release: typeof released) => {
     const endpoint = endpoints.find(({ nodeId }) => nodeId === name)
-    const settings = { ...endpoint, directory, database, everyMs } as UpgradeSettings
+    const settings = { ...endpoint, directory, database, secret, everyMs } as UpgradeSettings
     return harness.start(name, [settings], release)
   }
   const deploy = async (name: Name, release: typeof released) => {
@@ -96,19 +121,33 @@ it('both releases share jobs, own ids, pauses and schedules, and each job and ti
   await deploy('a', released)
   await deploy('b', released)
   await deploy('a', upgraded)
+  // The owner may migrate at any time, and a rollback still works afterwards.
+  await createPostgresTables(owner)
+  await deploy('b', upgraded)
+  await deploy('a', released)
   await Promise.all([ask('a', 'rest'), ask('b', 'rest'), journal.nextTick('stored tick')])
 
   await expect.poll(() => journal.waiting(), patiently).toEqual([])
   const endMs = Date.now()
   for (const kind of ['tick', 'stored tick'] as const)
     await expect.poll(() => journal.intervals(kind, endMs), patiently).toEqual([everyMs])
-  expect(journal.runs('message', 'job', 'own id')).toEqual(
+  expect(journal.runs(...jobKinds)).toEqual(
     journal
       .entries('accepted')
       .map(({ name }) => name)
       .sort(),
   )
-  expect(journal.kindsOnReleasedNodes()).toEqual(
-    new Set(['message', 'job', 'own id', 'tick', 'stored tick']),
+  expect(journal.kindsOnReleasedNodes()).toEqual(new Set([...jobKinds, 'tick', 'stored tick']))
+}
+
+describe('both releases share jobs, own ids, pauses and schedules, and each job and tick runs once', {
+  timeout,
+}, () => {
+  it('with a role that may not migrate', () => deployBothWays('restricted', 'table'))
+
+  it('with such a role and seeds', { tags: ['release'] }, () =>
+    deployBothWays('restricted', 'seeds'),
   )
+
+  it('with a role that migrates', { tags: ['release'] }, () => deployBothWays('owner', 'seeds'))
 })
