@@ -1,7 +1,7 @@
 // @module-tag ci
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { contract, createJobClient, generateSecret, job, message } from 'nodosum'
+import { contract, createJobClient, generateSecret, job } from 'nodosum'
 import { expect, it } from 'vitest'
 import { z } from 'zod'
 import {
@@ -21,7 +21,6 @@ const script = readFileSync(
   'utf8',
 )
 const mail = contract('mail', {
-  send: message({ payload: z.string(), guarantee: 'at-least-once' }),
   echo: job({ payload: z.string(), result: z.array(z.unknown()), redeliveryMinMs: 1 }),
 })
 
@@ -37,10 +36,8 @@ async function schemaWith(statements: string): Promise<string> {
 
 async function start(client: DatabaseClient, schema: string) {
   const { logger, lines } = collectingLogger()
-  const sent: string[] = []
   const options = { cluster: 'shop', store: postgresStore(client, { schema }), logger }
   const application = mail.implement({
-    send: (text) => void sent.push(text),
     async echo(text, context) {
       const first = await context.step('[1]', () => context.attempt)
       if (context.attempt === 1) throw new Error('[2]')
@@ -53,10 +50,9 @@ async function start(client: DatabaseClient, schema: string) {
     listen: { host: '127.0.0.1', port: 0 },
     applications: [application],
   })
-  const warnings = lines.filter((line) => /^store\.(name_conflict|text_mode)/.test(line))
+  const warnings = lines.filter((line) => line.startsWith('store.text_mode'))
   return {
     node,
-    sent,
     warnings,
     jobClient: createJobClient(options),
     [Symbol.asyncDispose]: () => node.close(),
@@ -91,22 +87,20 @@ it.each([
     const state = `SELECT ARRAY(SELECT t::text FROM ${table} t), relacl,
     (SELECT count(*) FROM pg_index WHERE indrelid = oid) FROM pg_class WHERE oid = '${table}'::regclass`
     const before = (await pool.query(state)).rows
-    const naming = expect.stringContaining(`${schema}.${name}`)
-    {
-      await using app = await start(pool, schema)
-      await createPostgresTables(pool, { schema })
-      await pool.query(script.replaceAll('nodosum', `"${schema}"`))
-      await app.node.send(mail.send, 'a')
-      await expect.poll(() => app.sent).toEqual(['a'])
-      expect(app.warnings).toEqual([naming])
-      for (const { enqueue } of [app.node, app.jobClient])
-        await expect(enqueue(mail.echo, 'b')).rejects.toMatchObject({
-          code: 'ERR_NODOSUM_CONFIG_INVALID',
-          message: naming,
-        })
-      expect(await new PostgresSurvey(pool).clusters(schema)).toEqual(['shop'])
-      await movePostgresJobs(pool, { from: 'old', to: 'shop', schema })
-    }
+    const refused = (call: Promise<unknown>) =>
+      expect(call).rejects.toMatchObject({
+        code: 'ERR_NODOSUM_STORE_FAILED',
+        class: 'permanent',
+        message: expect.stringContaining(`${schema}.${name}`),
+      })
+    const jobClient = createJobClient({ cluster: 'shop', store: postgresStore(pool, { schema }) })
+    await refused(start(pool, schema))
+    await pool.query(script.replaceAll('nodosum', `"${schema}"`))
+    await refused(start(pool, schema))
+    await refused(createPostgresTables(pool, { schema }))
+    await refused(jobClient.enqueue(mail.echo, 'b'))
+    await refused(movePostgresJobs(pool, { from: 'old', to: 'shop', schema }))
+    expect(await new PostgresSurvey(pool).clusters(schema)).toEqual([])
     expect((await pool.query(state)).rows).toEqual(before)
 
     await pool.query(`ALTER TABLE ${table} RENAME TO renamed`)

@@ -102,37 +102,11 @@ it("migrates a large table in the caller's transaction, and keeps its settings",
   expect(await isMigrated()).toBe(true)
 })
 
-it.each(['permission denied', 'migrate: false'])(
-  'logs "%s", and degrades health once a feature needs the migration',
-  async (cause) => {
-    const { pool, limited, schema } = await database(1)
-    const migrate = cause === 'permission denied'
-    await using app = await start(postgresStore(migrate ? limited : pool, { schema, migrate }))
-    expect(app.lines).toContainEqual(expect.stringMatching(`^store.migration_missing.*${cause}`))
-    await expect(app.node.jobs.paused()).rejects.toThrow(cause)
-    expect(app.health()?.status).toBe('ok')
-    await expect(app.node.enqueue(mail.send, 'a', { id: 'a' })).rejects.toThrow(cause)
-    expect(app.health()).toMatchObject({
-      status: 'degraded',
-      detail: expect.stringContaining(cause),
-    })
-  },
-)
-
-it('warns if createPostgresTables cannot migrate, and creates nothing with migrate: false', async () => {
-  const { pool, limited, schema } = await database(1)
-  using warn = vi.spyOn(process, 'emitWarning').mockReturnValue()
-  await createPostgresTables(limited, { schema })
-  expect(String(warn.mock.calls)).toContain('permission denied')
+it('creates nothing with migrate: false', async () => {
+  const { pool } = await server()
   await expect(start(postgresStore(pool, { schema: 'absent', migrate: false }))).rejects.toThrow(
     'migrate: false',
   )
-})
-
-it('lets a job client apply only the migrations that it needs', async () => {
-  const { store, sql } = await database(1)
-  await createJobClient({ cluster, store }).enqueue(mail.send, 'a', { id: 'a' })
-  expect(await sql('SELECT max(number) FROM nodosum.migrations')).toEqual([{ max: 3 }])
 })
 
 it('enqueues with the least grants of the manual', async () => {

@@ -132,19 +132,6 @@ it('schedules and own ids move to another cluster with its jobs', async () => {
   ])
 })
 
-it('without the new tables, plain jobs run and the other features name the migration', async () => {
-  const [{ cluster, schema, started }, { pool }] = [
-    await reportCluster({ store: postgres }),
-    await postgres(),
-  ]
-  await pool.query(`DROP TABLE ${schema}.schedules`)
-  const { enqueue } = await cluster.restart('worker-1')
-  await expect(enqueue(reports.export, 'a')).rejects.toThrow('run postgres/schema.sql')
-  await expect(enqueue(reports.mail, 'a', { id: 'a' })).rejects.toThrow('run postgres/schema.sql')
-  await enqueue(reports.mail, 'plain')
-  expect((await started(1)).name).toBe('plain')
-})
-
 it('a job that a client stored eight days ago still runs, unless it has an expiry', async () => {
   const { pool } = await postgres()
   const { web, schema, started } = await reportCluster({ store: postgres })

@@ -122,7 +122,7 @@ it('a role that cannot create the table gets the remedy, and then needs no new g
     GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA nodosum TO limited`)
   expect(await rejection(options)).toMatchObject({
     code: 'ERR_NODOSUM_STORE_FAILED',
-    message: expect.stringMatching(/nodosum\.nodes.*permission denied.*run postgres\/schema\.sql/),
+    message: expect.stringMatching(/permission denied.*run postgres\/schema\.sql.*001-tables\.sql/),
   })
   await createPostgresTables(owner)
   await start({ nodeId: 'a' })

@@ -4,9 +4,13 @@ import type pg from 'pg'
 import { expect, it, onTestFinished } from 'vitest'
 import { canLogIn, onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { createPostgresTables, postgresStore } from '../src/index.ts'
-import { PostgresConnection } from '../src/postgres/postgres-connection.ts'
-import { migrate, readSchema } from '../src/postgres/postgres-migrations.ts'
-import { migrations, recordedMigration } from '../src/postgres/postgres-schema.ts'
+import { migrate } from '../src/postgres/postgres-migrations.ts'
+import {
+  fileOf,
+  lastRequiredMigration,
+  migrations,
+  recordedMigration,
+} from '../src/postgres/postgres-schema.ts'
 import { poolOn, runningOutbox } from './postgres-set-up.ts'
 
 const server = onePostgres()
@@ -18,17 +22,12 @@ const sqlOf = (file: string, schema = 'nodosum') =>
 
 const numbers = migrations.map(({ number }) => number)
 /** Not idempotent by itself, so a second run would fail. */
-const next = recordedMigration(
-  numbers.length + 1,
-  'note',
-  'ALTER TABLE nodosum.messages ADD note text;',
-)
+const next = recordedMigration(numbers.length + 1, 'note', {
+  last: 'ALTER TABLE nodosum.messages ADD note text;',
+})
 
 async function upgrade(pool: pg.Pool, schema: string): Promise<void> {
-  const { pending } = await PostgresConnection.during(pool, 60_000, (connection) =>
-    readSchema(connection, schema, [...migrations, next]),
-  )
-  await migrate(pool, schema, pending)
+  expect(await migrate(pool, schema, [...migrations, next])).toBeNull()
 }
 
 async function applied(schema: string): Promise<number[]> {
@@ -39,17 +38,12 @@ async function applied(schema: string): Promise<number[]> {
 it('ships each migration as a file, numbered without gaps', () => {
   expect(numbers).toEqual(numbers.map((_, index) => index + 1))
   expect(Object.fromEntries(files.map((file) => [file, sqlOf(`migrations/${file}`)]))).toEqual(
-    Object.fromEntries(
-      migrations.map(({ number, name, sql }) => [
-        `${`${number}`.padStart(3, '0')}-${name}.sql`,
-        `${sql};\n`,
-      ]),
-    ),
+    Object.fromEntries(migrations.map((migration) => [fileOf(migration), `${migration.sql};\n`])),
   )
 })
 
 it('later migrations neither remove anything nor scan a table', () => {
-  for (const { sql } of migrations.slice(1).filter(({ onlineSql }) => !onlineSql)) {
+  for (const { sql } of migrations.slice(1).filter(({ indexes }) => indexes.length === 0)) {
     // The body of a function, a grant and a trigger's event touch no row, and a table that the migration creates is empty.
     const statements = sql
       .replaceAll(/\$body\$.*?\$body\$|'GRANT [^']*'|AFTER UPDATE OF/gs, '')
@@ -93,21 +87,6 @@ it.each(['serializable', 'repeatable\\ read'])(
   },
 )
 
-it('lets retries take turns as soon as another node has finished the migration', async () => {
-  const { pool } = await server()
-  const schema = 'late'
-  for (const file of files.slice(0, 8)) await pool.query(sqlOf(`migrations/${file}`, schema))
-  const deliver = () => Promise.reject(new Error('down'))
-  const { outbox } = await runningOutbox(postgresStore(pool, { schema, migrate: false }), {
-    deliver,
-  })
-  await outbox.enqueue({ ...job, call: { deliveriesMax: 100, redeliveryMaxMs: 200 } })
-  await createPostgresTables(pool, { schema })
-  const turns = async () =>
-    (await pool.query('SELECT FROM late.messages WHERE turn > position')).rowCount
-  await expect.poll(turns, { timeout: 25_000 }).toBe(1)
-}, 30_000)
-
 it('keeps jobs running while a migration waits for a long transaction', async () => {
   const { pool } = await server()
   const schema = 'live'
@@ -129,7 +108,7 @@ it('keeps jobs running while a migration waits for a long transaction', async ()
   expect(await applied(schema)).toContain(next.number)
 })
 
-it('works for a role with only the documented grants, before and after the owner runs the files', async () => {
+it('works for a role with only the documented grants, once the owner has run the files', async () => {
   const { pool } = await server()
   const schema = 'granted'
   await pool.query(sqlOf(`migrations/${files[0]}`, schema))
@@ -140,8 +119,12 @@ it('works for a role with only the documented grants, before and after the owner
     REVOKE ALL ON ALL FUNCTIONS IN SCHEMA granted FROM PUBLIC; ${grants.replaceAll('nodosum', schema)}`)
   const limited = poolOn(await server(), { user: 'shop' })
   const source = postgresStore(limited, { schema })
-  for (const file of files) {
+  for (const [index, file] of files.entries()) {
     await pool.query(sqlOf(`migrations/${file}`, schema))
+    if (index + 1 < lastRequiredMigration) {
+      await expect(source.open()).rejects.toThrow(files[lastRequiredMigration - 1])
+      continue
+    }
     await createPostgresTables(limited, { schema })
     const { outbox, handled } = await runningOutbox(source)
     const id = await outbox.enqueue(job)

@@ -140,24 +140,19 @@ it('reports silent connections, replaces them, and recovers without a write', as
   await expect.poll(() => handled).toEqual([id])
 })
 
-it('works for a role without CREATE, before and after the owner migrates version 1', async () => {
+it('runs the jobs of version 1 for a role without CREATE, once the owner has migrated', async () => {
   const { pool } = await server()
   await pool.query(version1Schema)
   await pool.query(`CREATE ROLE limited ${canLogIn}; GRANT USAGE ON SCHEMA nodosum TO limited;
     GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA nodosum TO limited`)
   const limited = await newPool({ user: 'limited' })
-  const before = await outboxOn(postgresStore(limited), 'shop', 1)
-  expect(before.outbox.health()).toMatchObject({
-    status: 'degraded',
-    detail: expect.stringContaining('schema.sql'),
-  })
-  await expect(
-    before.outbox.enqueue({ ...job, call: { deliveriesMax: 1, priority: 1 } }),
-  ).rejects.toThrow(/not migrated/)
-  const first = await before.outbox.enqueue(job)
-  await expect.poll(() => before.handled).toEqual([first])
-  await before.outbox.close()
-  const waiting = await before.outbox.enqueue(job)
+  await expect(postgresStore(limited).open()).rejects.toThrow('schema.sql')
+  const waiting = 'waiting'
+  await pool.query(
+    `INSERT INTO nodosum.messages (id, application, envelope, payload, accepted_ms, expires_ms, due_ms, attempts)
+    VALUES ($1, 'mail', '{"deliveriesMax":1}', '', $2::bigint, $2::bigint + 600000, $2::bigint, 0)`,
+    [waiting, Date.now()],
+  )
 
   await createPostgresTables(pool)
   await createPostgresTables(limited)

@@ -122,10 +122,11 @@ describe('the PostgreSQL store', () => {
     await store.close()
   })
 
-  it('explains how to add tables that an earlier release did not create', async () => {
+  it('explains how to replace a table that was dropped', async () => {
     const pool = await emptied()
-    await pool.query('DROP TABLE nodosum.keys')
     const store = await postgresStore(pool).open()
+    await pool.query('DROP TABLE nodosum.keys')
+    await expect(postgresStore(pool).open()).rejects.toThrow(/missing: keys.*001-tables\.sql/)
     await store.append(message('a'))
     await expect(store.fingerprintOf('shop', 'a', 0)).rejects.toMatchObject({
       code: 'ERR_NODOSUM_STORE_FAILED',

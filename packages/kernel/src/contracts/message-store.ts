@@ -356,15 +356,15 @@ export interface StoreSource {
     readonly skipsCount?: boolean | undefined
     /** Creates the store's tables if the database has none of them. */
     readonly createsTables?: boolean | undefined
-    /** Uses the tables as they are, and leaves their migration to the servers. */
+    /** Fails instead of applying a migration. */
     readonly skipsMigrations?: boolean | undefined
-    /** Applies only the migrations that a client needs, and leaves the others to the members. */
+    /** Leaves optional migrations and indexes to the members. */
     readonly isClient?: boolean | undefined
     /** A member records this for its cluster. If the members have keys, a client without them cannot store jobs. */
     readonly hasPayloadKeys?: boolean | undefined
     /** Receives warnings about faults that the store can work around. Without it, the store may reject them. */
     readonly logger?: Logger | undefined
-    /** With `skipsMigrations` and `skipsCount`: reads the schema in this transaction, and takes no other connection. */
+    /** With `isClient` and `skipsCount`: reads the schema in this transaction, and takes another connection only to migrate. */
     readonly transaction?: DatabaseClient | undefined
   }): Promise<MessageStore>
   /** See `MessageStore.bindTransaction`. This one works before the store is open. */

@@ -33,7 +33,7 @@ interface AloneRecord extends Pick<NodeRegistration, 'bootId' | 'nodeId'> {
 export interface NodeRegistry {
   /** Names the table in messages. */
   readonly description: string
-  /** Creates the table if it is missing. */
+  /** Creates or migrates the store's tables. */
   prepare(): Promise<void>
   /** Writes the record of this process. Every `list` that starts afterwards sees it. */
   renew(self: NodeRegistration): Promise<void>

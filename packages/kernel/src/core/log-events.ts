@@ -388,12 +388,8 @@ const events = {
   },
   'store.migration_missing': {
     levels: ['warn'],
-    meaning: 'A PostgreSQL migration has not been applied; the message names the cause.',
-  },
-  'store.name_conflict': {
-    levels: ['warn'],
     meaning:
-      'A table or function of the app has a name that the store needs; the message names it and the features that it blocks.',
+      'An optional PostgreSQL migration or an index could not be added; the message names the cause.',
   },
   'store.old_snapshot': {
     levels: ['warn'],

@@ -73,10 +73,7 @@ export function createJobClient(options: JobClientOptions): JobClient {
   }
   return jobClient(
     async (name, transaction) => {
-      const opened = await store.open({
-        ...scope,
-        ...(transaction && { transaction, skipsMigrations: true }),
-      })
+      const opened = await store.open({ ...scope, transaction })
       return encryptedStore(opened, payloadKeys, name)
     },
     logger,

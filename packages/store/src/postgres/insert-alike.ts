@@ -1,17 +1,17 @@
 /** Inserts a batch of ready jobs that differ only in their ids, payloads and times, and sends the rest once (benchmark `postgres-jobs`). */
 import type { MessageToStore } from '@nodosum/kernel'
-import { fastCompression, type SchemaFeatures } from './postgres-sql.ts'
+import { fastCompression, type SqlSettings } from './postgres-sql.ts'
 
 /** `$1` is the cluster, and `alikeValues` returns the others. Not for the app's transaction. */
-export function insertAlikeSql(schema: string, features: SchemaFeatures): string {
+export function insertAlikeSql(settings: SqlSettings): string {
   return `WITH added AS (
-      INSERT INTO ${schema}.messages (cluster, application, route, envelope, priority, id, payload,
+      INSERT INTO ${settings.schema}.messages (cluster, application, route, envelope, priority, id, payload,
         accepted_ms, expires_ms, due_ms, attempts)
       SELECT $1::text, $2::text, $3::text, $4::text, $5::int, id, substring($6::bytea FROM start FOR bytes),
         accepted_ms, expires_ms, 0, 0
       FROM unnest(string_to_array($7::text, chr(10)), $8::text::int[], $9::text::int[], $10::text::bigint[],
         $11::text::bigint[]) AS job (id, start, bytes, accepted_ms, expires_ms)
-      WHERE ${fastCompression(features)} RETURNING position)
+      WHERE ${fastCompression(settings)} RETURNING position)
     SELECT string_agg(position::text, ',' ORDER BY position) AS positions FROM added`
 }
 

@@ -13,7 +13,7 @@ export interface KeySql {
 const sameApplication = 'cluster = $1 AND application = job.application'
 const sameKey = `${sameApplication} AND ordering_key = job.ordering_key`
 
-export function keySql(schema: string, hasWorkers = false): KeySql {
+export function keySql(schema: string): KeySql {
   const messages = `${schema}.messages`
   // With `=`, the primary key would also be in the wanted order, and a table that was analyzed while it was nearly
   // empty would be scanned along it.
@@ -30,7 +30,7 @@ export function keySql(schema: string, hasWorkers = false): KeySql {
   // Also parks the key's other ready jobs, so that claims need not skip them one by one.
   const park = `WITH blocked AS MATERIALIZED (
       SELECT job.*, CASE WHEN NOT is_behind THEN (SELECT CASE WHEN NOT running THEN ARRAY[nullif(xmax::text, '0'),
-            CASE WHEN ${hasWorkers ? "claimed = 'failed'" : 'false'} THEN id || ' ' || attempts END] END
+            CASE WHEN claimed = 'failed' THEN id || ' ' || attempts END] END
           ${fromFirst}) END AS head
       FROM (SELECT position, id, $2::text AS application, ordering_key, running,
           position > min(position) OVER (PARTITION BY ordering_key) AS is_behind

@@ -1,18 +1,9 @@
 /** Finishes the migrations that have had to wait for a long transaction, or for a concurrent index build. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { DatabaseClient } from '@nodosum/kernel'
-import {
-  deadLetterIndex,
-  deadPageIndexes,
-  dropInvalidIndexSql,
-  groupIndex,
-  groupNameIndexes,
-  type OnlineIndex,
-  turnIndex,
-  unlistedIndex,
-} from './online-indexes.ts'
+import { dropInvalidIndexSql } from './online-indexes.ts'
 import { PostgresConnection } from './postgres-connection.ts'
-import { migrate, migrationTimeoutMs, readSchema } from './postgres-migrations.ts'
+import { migrate, migrationTimeoutMs, missingIndexes, readSchema } from './postgres-migrations.ts'
 import { withoutBlocking } from './postgres-schema.ts'
 
 const pollMs = 250
@@ -59,7 +50,7 @@ export async function finishMigrations(
     await sleep(pollMs)
   }
   try {
-    for (const index of await missingIndexes(connection, schema)) {
+    for (const { index } of await missingIndexes(connection, schema)) {
       await PostgresConnection.during(client, migrationTimeoutMs, async (patient) => {
         await run(withoutBlocking(dropInvalidIndexSql(index)), patient)
         await run(
@@ -69,38 +60,10 @@ export async function finishMigrations(
       })
     }
     const { pending } = await readSchema(connection, schema)
-    const failure = await migrate(
-      client,
-      schema,
-      pending.filter(({ isRequired }) => !isRequired),
-    )
+    const failure = await migrate(client, schema, pending)
     if (failure !== null) throw failure
-    // A migration that has only now added its column still needs its index.
-    return !(await lacksIndex(connection, schema))
+    return true
   } finally {
     await run(resignSql).catch(() => undefined)
   }
-}
-
-export async function lacksIndex(connection: PostgresConnection, schema: string): Promise<boolean> {
-  return (await missingIndexes(connection, schema)).length > 0
-}
-
-async function missingIndexes(
-  connection: PostgresConnection,
-  schema: string,
-): Promise<OnlineIndex[]> {
-  const all = [
-    deadLetterIndex,
-    unlistedIndex,
-    turnIndex,
-    groupIndex,
-    ...deadPageIndexes,
-    ...groupNameIndexes,
-  ]
-  const checks = all.map(
-    ({ name, isMissingSql }) => `SELECT '${name}' AS name WHERE ${isMissingSql}`,
-  )
-  const rows = await connection.run(checks.join(' UNION ALL ').replaceAll('nodosum', schema))
-  return all.filter(({ name }) => rows.some((row) => row.name === name))
 }

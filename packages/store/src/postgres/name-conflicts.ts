@@ -48,6 +48,10 @@ export function isOwnSql(name: ObjectName, namespace: string): string {
     : `${hasColumns})\n    AND ${isOwnSql('reserve_job_id', namespace)}`
 }
 
+export function hasJobTablesSql(namespace: string): string {
+  return `${isOwnSql('job_records', namespace)} AND ${isOwnSql('schedules', namespace)}`
+}
+
 /** A table shares its namespace with views, indexes, sequences and types. */
 export function isForeignSql(name: ObjectName, namespace: string): string {
   const found = isTable(name)

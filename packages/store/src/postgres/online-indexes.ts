@@ -65,17 +65,17 @@ export const unlistedIndex: OnlineIndex = {
 /** `placeOf` in SQL. */
 export const placeSql = 'greatest(position, turn)'
 
-export const hasTurnColumnSql: string = `EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass('nodosum.messages') AND attname = 'turn')`
+export function hasColumnSql(table: string, column: string): string {
+  return `EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass('nodosum.${table}') AND attname = '${column}')`
+}
 
 export const turnIndex: OnlineIndex = {
   name: 'messages_turn_idx',
   table: 'messages',
   definition: `(cluster, application, route, priority DESC, ${placeSql}) WHERE due_ms = 0 AND attempts >= 0`,
-  isMissingSql: `${hasTurnColumnSql}
+  isMissingSql: `${hasColumnSql('messages', 'turn')}
     AND ${lacksSql('messages', '(%GREATEST(%turn)) WHERE %')}`,
 }
-
-export const hasGroupColumnsSql: string = `EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass('nodosum.messages') AND attname = 'blocked_until_ms')`
 
 export const isBlockedSql = 'due_ms = blocked_until_ms'
 
@@ -91,7 +91,7 @@ export const groupIndex: OnlineIndex = {
   name: 'messages_group_idx',
   table: 'messages',
   definition: `(cluster, ${groupStageSql}, application, group_key, route, priority DESC, ${groupPlaceSql}) WHERE group_key IS NOT NULL`,
-  isMissingSql: `${hasGroupColumnsSql}
+  isMissingSql: `${hasColumnSql('messages', 'blocked_until_ms')}
     AND ${lacksSql('messages', '(%blocked_until_ms%) WHERE (group_key IS NOT NULL)')}`,
 }
 
@@ -103,9 +103,14 @@ export function dropInvalidIndexSql({ name, table }: OnlineIndex): string {
   END IF;`
 }
 
-/** @param isOnline leaves the migration pending, unless the table can be indexed within a few milliseconds */
+/** Any other table can be indexed within a few milliseconds. */
+export function isLargeSql(relation: string): string {
+  return `pg_relation_size(${relation}) > 262144`
+}
+
+/** @param isOnline leaves the migration pending if the table is large */
 export function createIndexSql(index: OnlineIndex, isOnline: boolean): string {
-  const exitIfLarge = `\n    EXIT migration WHEN pg_relation_size('nodosum.${index.table}') > 262144;`
+  const exitIfLarge = `\n    EXIT migration WHEN ${isLargeSql(`'nodosum.${index.table}'`)};`
   return `  IF ${index.isMissingSql} THEN${isOnline ? exitIfLarge : ''}
 ${dropInvalidIndexSql(index).replaceAll(/^/gm, '  ')}
     CREATE INDEX ON nodosum.${index.table} ${index.definition};

@@ -1,13 +1,6 @@
 /** The two forms of a poll. `$1` is the cluster, and both look for due times between `$2` and `$3`. */
-import { groupStageSql, groupStages } from './online-indexes.ts'
-import {
-  expiring,
-  inIndexOrder,
-  placeIn,
-  ready,
-  readyByPosition,
-  type SchemaFeatures,
-} from './postgres-sql.ts'
+import { groupStageSql, groupStages, placeSql } from './online-indexes.ts'
+import { expiring, inIndexOrder, ready, readyByPosition } from './postgres-sql.ts'
 import { planGenerationSql } from './prepared-statements.ts'
 
 /** A sweep reads this many priorities of each queue. */
@@ -15,8 +8,7 @@ export const prioritiesMax = 64
 
 export type PollSql = Readonly<Record<'sweep' | 'step', string>>
 
-export function pollSql(schema: string, features: SchemaFeatures): PollSql {
-  const [{ hasRecords, hasGroupIndex }, place] = [features, placeIn(features)]
+export function pollSql(schema: string): PollSql {
   const messages = `${schema}.messages`
   const isLarge = `pg_relation_size('${messages}') > 2000000`
   const sequence = `pg_get_serial_sequence('${messages}', 'position')`
@@ -40,13 +32,13 @@ export function pollSql(schema: string, features: SchemaFeatures): PollSql {
         ${first('expires_ms', `${expiring} AND expires_ms BETWEEN $2::bigint AND $3::bigint`)}) AS due,
       (SELECT string_agg(position::text, ',') FROM soon) AS soon,
       date_part('epoch', clock_timestamp())::text AS clock,
-      ${planGenerationSql(messages)} AS plans ${hasRecords ? pausesAndTick : ''} ${hasGroupIndex ? blocked : ''})`
+      ${planGenerationSql(messages)} AS plans ${pausesAndTick} ${blocked})`
   const head = (after: string, rank = '1'): string => `(
-    SELECT application, route, priority, ${place} AS position, id, ${rank} AS rank FROM ${messages}, ${inIndexOrder}
-    WHERE ${ready} ${after} ORDER BY application, route, priority DESC, ${place} LIMIT 1)`
+    SELECT application, route, priority, ${placeSql} AS position, id, ${rank} AS rank FROM ${messages}, ${inIndexOrder}
+    WHERE ${ready} ${after} ORDER BY application, route, priority DESC, ${placeSql} LIMIT 1)`
   const sameApplication = 'AND application = heads.application'
   const nextPriority = `AND route = heads.route AND priority < heads.priority AND heads.rank < ${prioritiesMax}`
-  const recent = `SELECT cluster, application, route, priority, position, ${place} AS place, due_ms FROM ${messages}`
+  const recent = `SELECT cluster, application, route, priority, position, ${placeSql} AS place, due_ms FROM ${messages}`
   return {
     // A loose index scan, which reads one job per queue and priority. Counting them makes the time cover all of it.
     sweep: `WITH RECURSIVE heads AS (${head('')} UNION ALL SELECT later.* FROM heads, LATERAL (
@@ -68,8 +60,8 @@ export function pollSql(schema: string, features: SchemaFeatures): PollSql {
         WHERE cluster = $1 AND due_ms = 0 GROUP BY 1, 2, 3
         UNION ALL SELECT application, route, priority, head.place
         FROM jsonb_to_recordset($4::text::jsonb) AS hint (application text, route text, priority int, position bigint),
-          LATERAL (SELECT ${place} AS place FROM ${messages}, ${inIndexOrder} WHERE ${readyByPosition}
+          LATERAL (SELECT ${placeSql} AS place FROM ${messages}, ${inIndexOrder} WHERE ${readyByPosition}
             AND (application, route, priority) = (hint.application, hint.route, hint.priority)
-            AND ${place} >= hint.position ORDER BY cluster, ${place} LIMIT 1) AS head) AS heads ON true`,
+            AND ${placeSql} >= hint.position ORDER BY cluster, ${placeSql} LIMIT 1) AS head) AS heads ON true`,
   }
 }

@@ -139,7 +139,6 @@ export function postgresError(error: unknown, values: readonly unknown[] = []): 
     matchLengths[known === undefined || aboutData.test(state ?? '') ? 'other' : 'known']
   const reason = withoutValues(texts.find(Boolean) ?? code ?? String(error), values, length, code)
   const cause = safeCause(error, reason)
-  // The schema was created by an earlier release that lacked this table.
   const remedy = state === tableMissing ? ': call createPostgresTables(client) again' : ''
   const text = `PostgreSQL: ${reason}${remedy}`
   if (state === diskFull) return new NodosumError('ERR_NODOSUM_STORE_FULL', text, { cause })

@@ -4,13 +4,7 @@ import { groupKeys, postgresGroupName } from '../group-names.ts'
 import { jobStateSql, runAtSql } from '../job-state.ts'
 import { groupNameIndexes } from './online-indexes.ts'
 import type { PostgresConnection } from './postgres-connection.ts'
-import {
-  deadLetterColumns,
-  inIndexOrder,
-  jobColumns,
-  type SchemaFeatures,
-  unplanned,
-} from './postgres-sql.ts'
+import { deadLetterColumns, inIndexOrder, jobColumns, unplanned } from './postgres-sql.ts'
 import type { SqlRow } from './sql-statement.ts'
 
 interface Filter {
@@ -29,7 +23,6 @@ interface Page {
 interface Settings {
   readonly schema: string
   readonly cluster: string
-  readonly features: SchemaFeatures
   readonly isUtf8: boolean
 }
 
@@ -51,7 +44,7 @@ export class PostgresGroupRows {
     const columns =
       filter.state === 'dead'
         ? deadLetterColumns
-        : `${jobColumns(nowMs, this.#settings.features.hasWorkers)},
+        : `${jobColumns(nowMs)},
           CASE WHEN octet_length(payload) <= $10::int THEN payload END AS payload`
     const extra = filter.state === 'dead' ? [] : [filter.payloadBytesMax ?? null]
     return this.#run((rows) => `SELECT ${columns} FROM ${rows}`, filter, page, extra)

@@ -9,7 +9,7 @@ import {
   jobColumns,
   placeColumns,
   rescheduling,
-  type SchemaFeatures,
+  type SqlSettings,
 } from './postgres-sql.ts'
 import { recordCancelledRuns, recordRuns, runRecordId, scheduleRunSql } from './schedule-run-sql.ts'
 import { whileOpen } from './transaction-sql.ts'
@@ -56,8 +56,8 @@ const renewalMs = 3_600_000
 const deadRenewalMaxMs = 7 * 86_400_000
 
 /** A batch is a JSON array. Message ids are unique across clusters, so records need no cluster column. */
-export function jobSql(schema: string, features: SchemaFeatures): JobSql {
-  const { hasWorkers } = features
+export function jobSql(settings: SqlSettings): JobSql {
+  const { schema } = settings
   const [messages, records] = [`${schema}.messages`, `${schema}.job_records`]
   const schedules = `${schema}.schedules`
   const texts = (parameter: string): string =>
@@ -69,7 +69,7 @@ export function jobSql(schema: string, features: SchemaFeatures): JobSql {
   ): string => `INSERT INTO ${records} AS old (id, name, value, expires_ms, written)
     SELECT r->>0, r->>1, r->>2, (r->3)::bigint, CASE WHEN (r->5)::boolean THEN ${listedMark} ELSE clock_timestamp() END
     FROM jsonb_array_elements(${parameter}::text::jsonb) AS r`
-  const write = `${insertRecordRows('$1')} WHERE CASE WHEN $2::int > 0 THEN true ELSE ${briefLockWait} AND ${fastCompression(features)} END
+  const write = `${insertRecordRows('$1')} WHERE CASE WHEN $2::int > 0 THEN true ELSE ${briefLockWait} AND ${fastCompression(settings)} END
     ON CONFLICT (id, name)`
   const nextTick = `CASE WHEN old.timing = excluded.timing OR old.tick_ms <= $7::bigint
     THEN old.tick_ms ELSE excluded.tick_ms END`
@@ -104,11 +104,11 @@ export function jobSql(schema: string, features: SchemaFeatures): JobSql {
       LEFT JOIN ${record('job_id', "'progress'")} AS progress ON true
       LEFT JOIN ${record('job_id', "'labels'")} AS labels ON true
       LEFT JOIN LATERAL (
-        SELECT ${jobColumns('$2::bigint', hasWorkers)}, NULL::bigint AS died_ms, NULL::text AS reason
+        SELECT ${jobColumns('$2::bigint')}, NULL::bigint AS died_ms, NULL::text AS reason
           FROM ${messages} AS job WHERE cluster IN ($1, '') AND id = job_id
         UNION ALL
         SELECT position, id, application, envelope, octet_length(payload), accepted_ms, expires_ms, attempts, failures,
-            NULL, 'dead', ${hasWorkers ? 'NULL,' : ''} died_ms, reason FROM ${schema}.dead_letters
+            NULL, 'dead', NULL, died_ms, reason FROM ${schema}.dead_letters
           WHERE job_id IS NOT NULL AND outcome.value IS NULL AND cluster IN ($1, '') AND id = job_id COLLATE "default"
         LIMIT 1) AS job ON true`,
     ended: `SELECT wanted FROM ${wanted('$2')}
@@ -137,8 +137,8 @@ export function jobSql(schema: string, features: SchemaFeatures): JobSql {
           CASE WHEN status = 'replaced' THEN nullif(current_setting('own_id.replaced', true), '')::jsonb END AS former
         FROM jsonb_array_elements($3::text::jsonb) AS r, LATERAL ${schema}.reserve_job_id(
           $1::text, r->>15, r->>0, (r->16)::boolean, (r->17)::bigint, $4::int > 0) AS status),
-      added AS (${insertRows(schema, features)} FROM given WHERE status IN ('added', 'replaced') AND (${inherits}) IS NOT TRUE ${inserted}),
-      replaced AS (${insertRows(schema, features, '(former->0)::bigint')} FROM given WHERE ${inherits} ${inserted}),
+      added AS (${insertRows(settings)} FROM given WHERE status IN ('added', 'replaced') AND (${inherits}) IS NOT TRUE ${inserted}),
+      replaced AS (${insertRows(settings, '(former->0)::bigint')} FROM given WHERE ${inherits} ${inserted}),
       placed AS (${insertRecord} SELECT id, 'position', position::text, start_ms + ${renewalMs}
         FROM (TABLE added UNION ALL TABLE replaced) AS job
         WHERE current_setting('transaction_isolation') = 'serializable' ON CONFLICT DO NOTHING)
@@ -146,10 +146,10 @@ export function jobSql(schema: string, features: SchemaFeatures): JobSql {
         CASE WHEN ${inherits} THEN former->>0 END AS position, r->>10 AS route, r->>11 AS priority, r->>7 AS due_ms FROM given`,
     // OFFSET keeps the planner to one index lookup per id.
     find: `SELECT wanted, job.* FROM ${wanted('$3')}, LATERAL (
-        SELECT ${jobColumns('$2::bigint', hasWorkers)} FROM ${messages} AS job WHERE cluster IN ($1, '')
+        SELECT ${jobColumns('$2::bigint')} FROM ${messages} AS job WHERE cluster IN ($1, '')
           AND id BETWEEN wanted AND wanted || CASE WHEN wanted LIKE '%~' THEN '~' ELSE '' END OFFSET 0) AS job
       ORDER BY position`,
-    withPayloads: `SELECT ${jobColumns('0', hasWorkers)}, payload FROM ${messages} AS job WHERE ${named}`,
+    withPayloads: `SELECT ${jobColumns('0')}, payload FROM ${messages} AS job WHERE ${named}`,
     cancel: `WITH gone AS (DELETE FROM ${messages} WHERE ${named} AND ($4::int > 0 OR NOT running)
         RETURNING id, application, ordering_key),
       runs AS (${recordCancelledRuns(schema, '$5')}),
@@ -188,7 +188,7 @@ export function jobSql(schema: string, features: SchemaFeatures): JobSql {
         tick_ms = ${nextTick}, due_ms = ${nextTick} RETURNING key`,
     retimeSchedule: `UPDATE ${schedules} SET timing = $3, revision = $5,
       tick_ms = ${retimedTick}, due_ms = ${retimedTick} WHERE cluster = $1 AND key = $2 RETURNING tick_ms`,
-    // No claim takes a row with 0, and the statements above keep it, also those of c972ca16.
+    // No claim takes a row with 0, and the statements above keep it.
     pauseSchedule: `UPDATE ${schedules} SET tick_ms = 0, due_ms = 0 WHERE cluster = $1 AND key = $2 RETURNING key`,
     // Without its new `nextMs`, the last run would look as if an unrecorded one had followed it.
     resumeSchedule: `WITH resumed AS (UPDATE ${schedules} SET tick_ms = $4::bigint, due_ms = $4::bigint
@@ -213,9 +213,9 @@ export function jobSql(schema: string, features: SchemaFeatures): JobSql {
       advanced AS (UPDATE ${schedules} AS s SET tick_ms = (r->18)::bigint, due_ms = (r->18)::bigint, value = r->>19
         FROM due WHERE cluster = $1 AND s.key = due.key),
       runs AS (${recordRuns(schema, 'r->20', '(r->18)::bigint')}),
-      added AS (${insertRows(schema, features)} FROM due)
+      added AS (${insertRows(settings)} FROM due)
       SELECT count(*) AS count FROM due`,
-    ...scheduleRunSql(schema, features),
+    ...scheduleRunSql(settings),
   }
 }
 

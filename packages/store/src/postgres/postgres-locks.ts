@@ -31,6 +31,7 @@ interface LockSettings {
   /** The deadline of statements in a caller's transaction. */
   readonly queryTimeoutMs: number
   readonly isClient?: boolean | undefined
+  prepare(connection: PostgresConnection): Promise<unknown>
 }
 
 /** Locks and registers in PostgreSQL. Leases expire by the database's clock. */
@@ -47,16 +48,18 @@ export class PostgresLocks implements LockStore {
   readonly #reads = new WriteBatcher((names: readonly string[]) => this.#readMany(names))
   #sweptMs = Number.NEGATIVE_INFINITY
   #isClusterKnown: boolean
+  #prepare: LockSettings['prepare'] | null
 
   constructor(
     client: DatabaseClient,
-    { schema, cluster, timeoutMs, queryTimeoutMs, isClient }: LockSettings,
+    { schema, cluster, timeoutMs, queryTimeoutMs, isClient, prepare }: LockSettings,
   ) {
     this.#connection = new PostgresConnection(client, timeoutMs, 'layers.quorum.timeoutMs')
     this.#transactions = new PostgresConnection(client, queryTimeoutMs)
     this.#sql = lockSql(schema)
     this.#schema = schema
     this.#cluster = cluster
+    this.#prepare = prepare
     this.#isClusterKnown = isClient !== true
   }
 
@@ -171,6 +174,8 @@ export class PostgresLocks implements LockStore {
 
   /** Under a mistyped name, a client's lock would exclude nobody. Every change of a register begins with a read. */
   async #checkCluster(): Promise<void> {
+    await this.#prepare?.(this.#connection)
+    this.#prepare = null
     const scope = { schema: this.#schema, cluster: this.#cluster }
     this.#isClusterKnown ||= await checkClusterName(this.#connection, scope)
   }

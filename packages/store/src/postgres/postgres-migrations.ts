@@ -1,23 +1,24 @@
-/** Applies the numbered migrations of a PostgreSQL store. */
+/** Applies the numbered migrations of a PostgreSQL store, and refuses a schema that lacks a required one. */
 import { type DatabaseClient, NodosumError } from '@nodosum/kernel'
 import {
+  describeObject,
   isForeignSql,
   isOwnHistorySql,
-  isOwnSql,
   jobObjects,
   type ObjectName,
 } from './name-conflicts.ts'
-import { groupIndex, hasGroupColumnsSql, hasTurnColumnSql, turnIndex } from './online-indexes.ts'
+import { isLargeSql, type OnlineIndex } from './online-indexes.ts'
 import { PostgresConnection } from './postgres-connection.ts'
-import { sqlStateOf } from './postgres-errors.ts'
+import { sqlStateOf, storeFailed } from './postgres-errors.ts'
 import {
+  fileOf,
+  lastRequiredMigration,
   type Migration,
   migrations,
   postgresVersion,
   savedStoreIdSql,
   tables,
 } from './postgres-schema.ts'
-import type { SchemaFeatures } from './postgres-sql.ts'
 
 /** The first migration may build indexes on a table of any size. */
 export const migrationTimeoutMs = 600_000
@@ -29,7 +30,7 @@ export const migrationTimeoutMs = 600_000
 const staleSnapshot = /^(23505|42P06|42P07|42701|42710|XX000)$/
 const attemptsMax = 3
 
-const namespace = 'to_regnamespace($1::text)'
+const namespace = "to_regnamespace('nodosum')"
 const laterObjects: readonly ObjectName[] = ['migrations', ...jobObjects]
 
 /** One statement, so that a concurrent migration cannot make the store's objects seem foreign. */
@@ -38,25 +39,143 @@ const objectsSql = [
   ...laterObjects.map(
     (name) => `SELECT '${name}', 'foreign' WHERE ${isForeignSql(name, namespace)}`,
   ),
+  ...migrations.map(({ number, existsSql }) => `SELECT '${number}', 'applied' WHERE ${existsSql}`),
 ].join(' UNION ALL ')
 
 /** What a schema lacks. */
-export interface SchemaState {
+interface SchemaState {
   readonly missingTables: readonly string[]
+  /** The migrations that are not recorded. */
   readonly pending: readonly Migration[]
-  /** The names that the app uses for objects of its own. The migrations that need them skip themselves. */
+  /** Those whose objects do not exist, apart from indexes. */
+  readonly absent: readonly Migration[]
+  /** The names that the app uses for objects of its own. */
   readonly conflicts: readonly ObjectName[]
+}
+
+interface Gaps extends SchemaState {
+  /** The migrations that a process would have to do without. */
+  readonly missing: readonly Migration[]
+  readonly lacksIndex: boolean
+}
+
+/** What a process may do to the schema. */
+export interface SchemaTerms {
+  /** Why it may apply no migration. */
+  readonly refusal?: string | undefined
+  /** Whether it creates the tables in an empty schema, or even replaces dropped ones. */
+  readonly creates?: 'empty' | 'dropped' | undefined
+  /** It also applies the optional migrations, and must be able to build the indexes that lag. */
+  readonly maintains?: boolean | undefined
+  /** False in a transaction, where an index cannot be built concurrently. */
+  readonly isOnline?: boolean | undefined
+}
+
+/** What a usable schema still lacks. */
+interface Remainder {
+  /** Names the optional migrations that could not be applied. */
+  readonly warning: NodosumError | null
+  readonly lacksIndex: boolean
+}
+
+/**
+ * The way into the tables for every process: it applies the required migrations, or fails.
+ *
+ * @throws `STORE_FAILED`, which names the files to run. It is temporary if the cause is, such as a backup's lock
+ */
+export async function requireSchema(
+  client: DatabaseClient,
+  connection: PostgresConnection,
+  schema: string,
+  terms: SchemaTerms,
+): Promise<Remainder> {
+  let state = await readGaps(connection, schema, terms)
+  let failure: NodosumError | null = null
+  const isUsable = !state.missing.some(isRequired)
+  if (!isUsable || (terms.maintains && state.pending.length > 0)) {
+    const obstacle = (isUsable ? undefined : obstacleOf(state, schema, terms)) ?? terms.refusal
+    failure =
+      obstacle === undefined
+        ? await migrate(client, schema, state.pending, terms.isOnline)
+        : storeFailed('permanent', obstacle)
+    // A failure may have aborted the caller's transaction.
+    state = await readGaps(connection, schema, terms).catch((error: Error) =>
+      failure === null ? Promise.reject(error) : state,
+    )
+  }
+  const { missing, lacksIndex } = state
+  if (missing.some(isRequired)) throw missingError(state, schema, failure)
+  const warns = terms.maintains && missing.length > 0
+  return { warning: warns ? missingError(state, schema, failure) : null, lacksIndex }
+}
+
+function missingError(
+  { missing, pending }: Gaps,
+  schema: string,
+  failure: NodosumError | null,
+): NodosumError {
+  const first = missing[0] as Migration
+  const lost = `an object of ${fileOf(first)} has been dropped or replaced, so first run DELETE FROM ${schema}.migrations WHERE number >= ${first.number}`
+  const cause = pending.includes(first)
+    ? (failure ?? storeFailed('permanent', 'this role cannot build their indexes'))
+    : storeFailed('permanent', lost)
+  const files = migrations.filter(
+    (one) => missing.includes(one) || (one.number > first.number && pending.includes(one)),
+  )
+  const some = `, or only ${files.map(fileOf).join(', ')} from postgres/migrations`
+  const message = `the schema ${schema} lacks migrations (${cause.message}): as its owner, call createPostgresTables(client) or run postgres/schema.sql${files.length < migrations.length ? some : ''}`
+  return storeFailed(cause.class, message, cause.cause)
+}
+
+function isRequired({ number }: Migration): boolean {
+  return number <= lastRequiredMigration
+}
+
+/** Why the pending migrations must not be applied. */
+function obstacleOf(
+  { missingTables, conflicts }: SchemaState,
+  schema: string,
+  { creates }: SchemaTerms,
+): string | undefined {
+  const names = conflicts.map((name) => describeObject(name, schema.replaceAll('"', '')))
+  if (names.length > 0)
+    return `the store needs the name of ${names.join(' and of ')}, which it did not create, so first rename or move yours`
+  // A table that was dropped is not silently replaced by an empty one. Earlier releases lacked these two.
+  const isOld = missingTables.includes('version') || missingTables.includes('nodes')
+  const mayCreate = missingTables.includes('messages')
+    ? creates === 'empty' && missingTables.length === tables.length
+    : isOld || missingTables.length === 0
+  if (mayCreate || creates === 'dropped') return undefined
+  return `the tables of postgresStore are missing: ${missingTables.join(', ')}`
+}
+
+/** An index may lag only on a large table, where it has to be built concurrently. */
+async function readGaps(
+  connection: PostgresConnection,
+  schema: string,
+  { maintains, refusal }: SchemaTerms,
+): Promise<Gaps> {
+  const state = await readSchema(connection, schema)
+  const { pending, absent, missingTables } = state
+  const indexes = missingTables.length > 0 ? [] : await missingIndexes(connection, schema, pending)
+  const missing = migrations.filter((migration) => {
+    const own = indexes.filter(({ index }) => migration.indexes.includes(index))
+    const mayLag = own.some(
+      ({ isLarge, isOwner }) => isLarge && (!maintains || (isOwner && refusal === undefined)),
+    )
+    return absent.includes(migration) || (own.length > 0 && !mayLag)
+  })
+  return { ...state, missing, lacksIndex: indexes.length > 0 }
 }
 
 /** Takes no lock, and needs no privilege beyond USAGE. @param schema a quoted identifier */
 export async function readSchema(
   connection: PostgresConnection,
   schema: string,
-  known: readonly Migration[] = migrations,
 ): Promise<SchemaState> {
-  const rows = await connection.run(objectsSql, [schema])
+  const rows = await connection.run(objectsSql.replaceAll('nodosum', schema))
   const is = (state: string, name: string): boolean =>
-    rows.some((row) => row.state === state && row.name === name)
+    rows.some((row) => row.state === state && String(row.name) === name)
   const missingTables = tables.filter((table) => !is('present', table))
   const conflicts = laterObjects.filter((name) => is('foreign', name))
   const isReadable = is('present', 'migrations') && !is('foreign', 'migrations')
@@ -66,16 +185,38 @@ export async function readSchema(
     : []
   if (isReadable && recorded.length === 0) conflicts.unshift('migrations')
   // Earlier releases applied the first migration without recording it.
-  const isPending = ({ number }: Migration): boolean =>
-    number === 1 ? missingTables.length > 0 : !recorded.some((row) => Number(row.number) === number)
-  return { missingTables, pending: known.filter(isPending), conflicts }
+  const pending = migrations.filter(({ number }) =>
+    number === 1
+      ? missingTables.length > 0
+      : !recorded.some((row) => Number(row.number) === number),
+  )
+  const absent = migrations.filter(({ number }) => !is('applied', String(number)))
+  return { missingTables, pending, absent, conflicts }
+}
+
+export async function missingIndexes(
+  connection: PostgresConnection,
+  schema: string,
+  among: readonly Migration[] = migrations,
+): Promise<{ index: OnlineIndex; isLarge: boolean; isOwner: boolean }[]> {
+  const all = among.flatMap(({ indexes }) => indexes)
+  const checks = all.map(
+    ({ table, isMissingSql }, at) => `SELECT ${at} AS at, (${isLargeSql('oid')})::text AS large,
+      pg_has_role(relowner, 'USAGE')::text AS owner FROM pg_class WHERE oid = to_regclass('nodosum.${table}') AND ${isMissingSql}`,
+  )
+  if (checks.length === 0) return []
+  const rows = await connection.run(checks.join(' UNION ALL ').replaceAll('nodosum', schema))
+  return rows.map(({ at, large, owner }) => ({
+    index: all[Number(at)] as OnlineIndex,
+    isLarge: String(large) === 'true',
+    isOwner: String(owner) === 'true',
+  }))
 }
 
 /**
- * Applies migrations in order, up to the first that fails. Any number of nodes may do so at once.
+ * Applies migrations in order, up to the first that fails, and returns its error. Any number of nodes may do so at once.
  *
  * @param isOnline leaves the index of a large table to `finishMigrations`
- * @returns the failure of an optional migration. That of a required one is thrown
  */
 export function migrate(
   client: DatabaseClient,
@@ -84,23 +225,11 @@ export function migrate(
   isOnline = true,
 ): Promise<NodosumError | null> {
   return PostgresConnection.during(client, migrationTimeoutMs, async (connection) => {
-    for (const [index, { sql, onlineSql = sql }] of pending.entries()) {
-      try {
-        await apply(connection, (isOnline ? onlineSql : sql).replaceAll('nodosum', schema))
-      } catch (error) {
-        if (pending.slice(index).some(({ isRequired }) => isRequired)) throw error
-        return error as NodosumError
-      }
-    }
+    for (const { sql, onlineSql } of pending)
+      await apply(connection, (isOnline ? onlineSql : sql).replaceAll('nodosum', schema))
     return null
-  })
+  }).catch((error: NodosumError) => error)
 }
-
-export function migrationWarning(schema: string, cause: string): string {
-  return `the schema ${schema} lacks migrations (${cause}): run postgres/schema.sql as its owner, and restart`
-}
-
-export const migrationIsOff = 'postgresStore has migrate: false'
 
 async function apply(connection: PostgresConnection, sql: string): Promise<void> {
   for (let attempt = 1; ; attempt++) {
@@ -140,36 +269,33 @@ export async function readStoreId(
   throw new NodosumError('ERR_NODOSUM_STORE_FAILED', message)
 }
 
-/** Whether the schema `$1` has the store's own tables of migration 3. */
-export const hasJobTablesSql: string = `${isOwnSql('job_records', namespace)} AND ${isOwnSql('schedules', namespace)}`
-
-const hasTurnsSql = `${hasTurnColumnSql} AND NOT (${turnIndex.isMissingSql})`
-
-/** Finds the optional parts of the schema that exist, and that this role may use. A role that only enqueues needs no grant for them. */
-export async function readFeatures(
+/** For a client that returns no rows, and so cannot read the schema. Repeating a migration is harmless. */
+export async function migrateUnseen(
+  client: DatabaseClient,
   connection: PostgresConnection,
   schema: string,
-): Promise<SchemaFeatures> {
+): Promise<void> {
+  const failure = await migrate(client, schema, migrations.filter(isRequired), false)
+  if (failure !== null) throw failure
+  const checks = migrations
+    .filter(isRequired)
+    .map(
+      (one) =>
+        `IF NOT (${one.existsSql}) THEN RAISE 'the schema lacks ${fileOf(one)}, because the app uses one of its names'; END IF;`,
+    )
+  await connection.run(`DO $$ BEGIN ${checks.join(' ').replaceAll('nodosum', schema)} END $$`)
+  await migrate(client, schema, migrations.slice(lastRequiredMigration), false)
+}
+
+/** A migration grants what it creates, but a restore may have left that out. @throws `STORE_FAILED` */
+export async function requireGrants(connection: PostgresConnection, schema: string): Promise<void> {
   const rows = await connection.run(
-    `SELECT attname::text AS name FROM pg_attribute WHERE (has_table_privilege(attrelid, 'DELETE')
-        OR NOT has_table_privilege(to_regclass($1::text || '.messages'), 'DELETE'))
-      AND (attrelid, attname) IN ((to_regclass($1::text || '.job_records'), 'written'),
-        (to_regclass($1::text || '.schedules'), 'tick_ms'), (to_regclass($1::text || '.messages'), 'claimed'))
-      AND (attname = 'claimed' OR ${hasJobTablesSql})
-    UNION ALL SELECT 'turn' WHERE CASE WHEN ${hasTurnsSql.replaceAll('nodosum', schema)}
-      THEN has_sequence_privilege(pg_get_serial_sequence($1::text || '.messages', 'position'), 'USAGE') END
-    UNION ALL SELECT CASE WHEN ${groupIndex.isMissingSql.replaceAll('nodosum', schema)} THEN 'groups' ELSE 'indexed groups' END
-      WHERE ${hasGroupColumnsSql.replaceAll('nodosum', schema)}
-    UNION ALL SELECT 'lz4' FROM pg_settings WHERE name = 'default_toast_compression' AND 'lz4' = ANY (enumvals)`,
-    [schema],
+    `SELECT name FROM unnest(ARRAY['job_records', 'schedules', 'known_clusters']) AS name
+      WHERE NOT has_table_privilege('${schema}.' || name, 'UPDATE')
+    UNION ALL SELECT name FROM pg_get_serial_sequence('${schema}.messages', 'position') AS name
+      WHERE NOT has_sequence_privilege(name, 'USAGE')`,
   )
-  const has = (column: string): boolean => rows.some(({ name }) => name === column)
-  return {
-    hasRecords: has('written') && has('tick_ms'),
-    hasWorkers: has('claimed'),
-    hasTurns: has('turn'),
-    hasGroups: has('turn') && (has('groups') || has('indexed groups')),
-    hasGroupIndex: has('turn') && has('indexed groups'),
-    hasLz4: has('lz4'),
-  }
+  if (rows.length === 0) return
+  const message = `this role may not use ${rows.map(({ name }) => name).join(', ')} in the schema ${schema}: grant it SELECT, INSERT, UPDATE and DELETE on all tables, and USAGE on all sequences`
+  throw storeFailed('permanent', message)
 }

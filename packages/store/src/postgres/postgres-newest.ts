@@ -12,7 +12,6 @@ import {
   jobColumns,
   ready,
   readyByPosition,
-  type SchemaFeatures,
   unplanned,
   unreadyRows,
 } from './postgres-sql.ts'
@@ -28,7 +27,8 @@ const scanLimit = 'LIMIT (SELECT $4::int)'
 
 export function postgresNewest(
   connection: PostgresConnection,
-  { schema, cluster, features }: { schema: string; cluster: string; features: SchemaFeatures },
+  schema: string,
+  cluster: string,
 ): NewestRows {
   const messages = `${schema}.messages`
   return {
@@ -36,7 +36,7 @@ export function postgresNewest(
       newestJobs(page, (source, tailRows) => {
         const found =
           source === 'tail' ? tailSql(messages, states, tailRows) : indexesSql(messages, states)
-        return connection.run(pageSql(messages, found, features), [
+        return connection.run(pageSql(messages, found), [
           ...[cluster, nowMs, application, page.scanMax, page.before, page.limit],
           ...postgresHintValues(hint),
           payloadBytesMax,
@@ -68,9 +68,9 @@ export function postgresNewest(
 }
 
 /** @param found yields the positions of the jobs to examine, highest first */
-function pageSql(messages: string, found: string, { hasWorkers }: SchemaFeatures): string {
+function pageSql(messages: string, found: string): string {
   return `WITH found AS MATERIALIZED (${found})
-    SELECT ${jobColumns('$2::bigint', hasWorkers)}, (SELECT count(*) FROM found) AS scanned,
+    SELECT ${jobColumns('$2::bigint')}, (SELECT count(*) FROM found) AS scanned,
       CASE WHEN octet_length(payload) <= $12::int THEN payload END AS payload
     FROM ${messages} WHERE position = ANY (ARRAY(TABLE found))
       AND (position = (SELECT min(position) FROM found) OR ${postgresHint('accepted_ms')})

@@ -28,7 +28,7 @@ import { GroupLimits } from './group-limits.ts'
 import { groupSql } from './group-sql.ts'
 import { alikeValues, insertAlikeSql } from './insert-alike.ts'
 import { insertClaimed } from './insert-claimed.ts'
-import type { KeySql } from './key-sql.ts'
+import { type KeySql, keySql } from './key-sql.ts'
 import { type LateClaim, LateClaims } from './late-claims.ts'
 import { LockAwareBatcher, retryWhileLocked } from './lock-aware-batcher.ts'
 import { OrderingKeys } from './ordering-keys.ts'
@@ -44,7 +44,7 @@ import {
   positionsOf,
   type QueueSql,
   queueSql,
-  type SchemaFeatures,
+  type SqlSettings,
   withBriefLockWait,
 } from './postgres-sql.ts'
 import type { PostgresVacuum } from './postgres-vacuum.ts'
@@ -66,14 +66,11 @@ export interface Retry {
   readonly settlement: Settlement & { readonly kind: 'postponed' }
 }
 
-interface PostgresQueuesDependencies {
+interface PostgresQueuesDependencies extends SqlSettings {
   readonly connection: PostgresConnection
   readonly cluster: string
   readonly sharedId: string
-  readonly keySql: KeySql
-  readonly schema: string
   readonly acks: PostgresAcks
-  readonly features: SchemaFeatures
   readonly vacuum: PostgresVacuum
   knownDead(): number
   counted(counts: readonly JobCounts[], bytes: number): void
@@ -83,6 +80,8 @@ interface PostgresQueuesDependencies {
 export class PostgresQueues implements JobQueues {
   readonly sharedId: string
   readonly supportsOrdering = true
+  readonly supportsGroupLimits = true
+  readonly takesClaimOffers = true
   scannedBytes = 0
   onReplaced: ((job: StoredJob) => Promise<void>) | undefined
   readonly keys: OrderingKeys
@@ -91,8 +90,10 @@ export class PostgresQueues implements JobQueues {
   readonly #cursor: QueueCursor
   /** By application. Empty unless the node has `join.alone`. */
   readonly #limits = new Map<string, RunningLimit>()
-  #features: SchemaFeatures
-  #sql: QueueSql & PollSql & Readonly<Record<'claim' | 'insertClaimed' | 'insertAlike', string>>
+  readonly #sql: QueueSql &
+    PollSql &
+    KeySql &
+    Readonly<Record<'claim' | 'insertClaimed' | 'insertAlike', string>>
   /** It has no timeout of its own, because `LateClaims` retries. */
   readonly #unclaims = new LockAwareBatcher(
     (claims: readonly LateClaim[]) =>
@@ -116,34 +117,26 @@ export class PostgresQueues implements JobQueues {
   constructor(store: PostgresQueuesDependencies) {
     this.#store = store
     this.sharedId = store.sharedId
-    this.keys = new OrderingKeys(store.keySql, this)
+    this.#sql = {
+      ...queueSql(store),
+      ...pollSql(store.schema),
+      ...keySql(store.schema),
+      claim: claimSql(store.schema),
+      insertClaimed: insertClaimedSql(store),
+      insertAlike: insertAlikeSql(store),
+    }
+    this.keys = new OrderingKeys(this.#sql, this)
     this.groups = new GroupLimits({
       sql: groupSql(store.schema),
       run: (...statement) => this.run(...statement),
       requeue: (...statement) => this.requeue(...statement),
       onReady: (job) => this.keys.onReady?.(job),
     })
-    this.#features = store.features
-    this.#sql = statementsOf(store.schema, store.features)
     this.#cursor = new QueueCursor(async (name, values) => {
       const rows = await this.run(this.#sql[name], values, { isPrepared: true })
       store.connection.planGeneration = rows[0]?.plans as string
       return rows
     })
-  }
-
-  get supportsGroupLimits(): boolean {
-    return this.#features.hasGroups
-  }
-
-  get takesClaimOffers(): boolean {
-    return this.#features.hasWorkers
-  }
-
-  /** Call when a migration has finished after the store was opened. */
-  useFeatures(features: SchemaFeatures): void {
-    this.#features = features
-    this.#sql = statementsOf(this.#store.schema, features)
   }
 
   watchKeys(onReady: OrderingKeys['onReady']): void {
@@ -212,10 +205,10 @@ export class PostgresQueues implements JobQueues {
         this.#cursor.fromMs,
       ])
       polled = await this.#cursor.poll(nowMs)
-      if (this.#store.features.hasRecords && polled.nextMs <= nowMs && promoted.length < updateRows)
+      if (polled.nextMs <= nowMs && promoted.length < updateRows)
         void this.#skipped.leftDue(polled.nextMs, nowMs)
     }
-    if (this.#store.features.hasRecords) this.#skipped.polled(polled)
+    this.#skipped.polled(polled)
     const { heads: ready, nextMs, rows } = polled
     const { pauses = null, tick = null, blocked = null, clock } = rows[0] ?? {}
     this.groups.polled(blocked !== null)
@@ -321,7 +314,6 @@ export class PostgresQueues implements JobQueues {
     lastBlocked: ReturnType<typeof queueHeadOf> | undefined
   }> {
     const { connection, acks } = this.#store
-    const { hasWorkers } = this.#store.features
     const { application, route } = queue
     const claimant = ` ${nowMs} ${worker}`
     const unclaim = (rows: readonly SqlRow[]): void => {
@@ -336,7 +328,7 @@ export class PostgresQueues implements JobQueues {
     const scans = JSON.stringify(this.#cursor.scans(queue, priorityMin))
     const terms = [application, route, limit, bytesMax, untilMs, Number(isAttempt), scans]
     const rows = await acks.carryWith((acked) =>
-      this.run(this.#sql.claim, [...terms, ...acked, ...(hasWorkers ? [claimant] : [])], {
+      this.run(this.#sql.claim, [...terms, ...acked, claimant], {
         onLate: unclaim,
         isPrepared: true,
       }),
@@ -427,7 +419,7 @@ export class PostgresQueues implements JobQueues {
   }
 
   async recoverKeys(nowMs: number): Promise<void> {
-    await this.requeue(this.#store.keySql.recover, [nowMs])
+    await this.requeue(this.#sql.recover, [nowMs])
     await this.groups.recover()
   }
 
@@ -453,9 +445,7 @@ export class PostgresQueues implements JobQueues {
 
   /** One statement, so that both counts are of the same moment. */
   async countWithKept(nowMs: number, prefix: string): ReturnType<CountWithKept> {
-    const { features, cluster } = this.#store
-    if (!features.hasRecords) return { stored: await this.count(nowMs), kept: [] }
-    const scope = `${listScope}${cluster} `
+    const scope = `${listScope}${this.#store.cluster} `
     const text = `${this.#sql.count} UNION ALL ${this.#sql.countKept}`
     const rows = await this.run(text, [nowMs, scope + prefix])
     return {
@@ -498,7 +488,7 @@ export class PostgresQueues implements JobQueues {
     attemptsById: Readonly<Record<string, number | string>>,
     nowMs: number,
   ): Promise<string[]> {
-    if (Object.keys(attemptsById).length === 0 || !this.#store.features.hasRecords) return []
+    if (Object.keys(attemptsById).length === 0) return []
     const rows = await this.remove(this.#sql.giveWay, [
       JSON.stringify(attemptsById),
       Math.floor(nowMs),
@@ -516,7 +506,6 @@ export class PostgresQueues implements JobQueues {
   }
 
   async markWoken(id: string, client?: DatabaseClient): Promise<void> {
-    if (!this.#features.hasWorkers) return
     await this.#change(this.#sql.markWoken, client, (text) => this.run(text, [id], { client }))
   }
 
@@ -548,16 +537,6 @@ export class PostgresQueues implements JobQueues {
     const { connection } = this.#store
     const waitMs = name === 'renew' ? patientWaitFactor * connection.timeoutMs : undefined
     return this.run(this.#sql[name], values, { waitMs })
-  }
-}
-
-function statementsOf(schema: string, features: SchemaFeatures) {
-  return {
-    ...queueSql(schema, features),
-    ...pollSql(schema, features),
-    claim: claimSql(schema, features),
-    insertClaimed: insertClaimedSql(schema, features),
-    insertAlike: insertAlikeSql(schema, features),
   }
 }
 

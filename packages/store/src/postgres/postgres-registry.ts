@@ -2,8 +2,6 @@ import { type DatabaseClient, NodosumError } from '@nodosum/kernel'
 import type { NodeRegistration, NodeRegistry, RegisteredNode } from '@nodosum/kernel/internal'
 import { checkClusterName } from './known-cluster.ts'
 import { PostgresConnection } from './postgres-connection.ts'
-import { storeFailed } from './postgres-errors.ts'
-import { migrate, migrationIsOff, readSchema } from './postgres-migrations.ts'
 import type { SqlRow } from './sql-statement.ts'
 
 type AloneRecord = Parameters<NodeRegistry['renewAlone']>[0]
@@ -13,13 +11,12 @@ interface RegistrySettings {
   readonly schema: string
   readonly cluster: string
   readonly queryTimeoutMs: number
-  readonly migrates: boolean
+  prepare(connection: PostgresConnection): Promise<unknown>
 }
 
 /** The table `nodes`. No statement depends on session state or on a node's clock. */
 export class PostgresRegistry implements NodeRegistry {
   readonly description: string
-  readonly #client: DatabaseClient
   readonly #settings: RegistrySettings
   readonly #table: string
   readonly #connection: PostgresConnection
@@ -28,7 +25,6 @@ export class PostgresRegistry implements NodeRegistry {
   #isClosed = false
 
   constructor(client: DatabaseClient, settings: RegistrySettings) {
-    this.#client = client
     this.#settings = settings
     this.#table = `${settings.schema}.nodes`
     this.description = `the PostgreSQL table ${this.#table}`
@@ -36,17 +32,7 @@ export class PostgresRegistry implements NodeRegistry {
   }
 
   async prepare(): Promise<void> {
-    const { schema } = this.#settings
-    const { missingTables, pending } = await readSchema(this.#connection, schema)
-    if (!missingTables.includes('nodes')) return
-    try {
-      if (!this.#settings.migrates) throw storeFailed('permanent', migrationIsOff)
-      await migrate(this.#client, schema, pending)
-    } catch (cause) {
-      if ((cause as NodosumError).class !== 'permanent') throw cause
-      const message = `cannot create ${this.description} for discovery (${(cause as Error).message}): run postgres/schema.sql or createPostgresTables(client) as the owner of the schema`
-      throw new NodosumError('ERR_NODOSUM_STORE_FAILED', message, { cause })
-    }
+    await this.#settings.prepare(this.#connection)
   }
 
   async renew(self: NodeRegistration): Promise<void> {

@@ -8,6 +8,7 @@
 
 import {
   describeObject,
+  hasJobTablesSql,
   isForeignSql,
   isOwnHistorySql,
   isOwnSql,
@@ -21,8 +22,8 @@ import {
   deadPageIndexes,
   groupIndex,
   groupNameIndexes,
-  hasGroupColumnsSql,
-  hasTurnColumnSql,
+  hasColumnSql,
+  type OnlineIndex,
   turnIndex,
   unlistedIndex,
 } from './online-indexes.ts'
@@ -31,15 +32,20 @@ import { ownIdFunction } from './own-id-function.ts'
 /** The value in the table `version`. A node refuses a higher one. */
 export const postgresVersion = 2
 
+/** The last migration of the previous release. A later one is optional, so no statement may depend on it. */
+export const lastRequiredMigration = 12
+
 export interface Migration {
   readonly number: number
   readonly name: string
   /** One statement, which is idempotent and safe to run on several nodes concurrently. */
   readonly sql: string
-  /** What a node runs instead of `sql`. On a large table, it stays pending until the index has been built concurrently. */
-  readonly onlineSql?: string
-  /** False if nodes work without it, so that a role without CREATE can go on. */
-  readonly isRequired: boolean
+  /** What a node runs instead of `sql`. On a large table, it stays pending until its indexes have been built concurrently. */
+  readonly onlineSql: string
+  /** Those that it adds to existing tables. */
+  readonly indexes: readonly OnlineIndex[]
+  /** Whether its other objects exist. Unlike its record, they survive a truncation, and every role can see them. */
+  readonly existsSql: string
 }
 
 const namespace = "to_regnamespace('nodosum')"
@@ -65,23 +71,35 @@ PERFORM set_config('lock_timeout', callers_timeout, true);
 END $$`
 }
 
-/**
- * Defines a migration that runs once, and records itself in the table `migrations`.
- *
- * @param needed the objects that it creates or uses. If the app has taken one of their names, it only warns
- */
+interface Definition {
+  /** The statements that run unless `existsSql` holds, so that restoring a lost record needs neither a lock nor ownership. */
+  readonly creates?: readonly [existsSql: string, statements: string]
+  readonly indexes?: readonly OnlineIndex[]
+  readonly comment?: string
+  /** Runs after the indexes have been built. */
+  readonly last?: string
+  /** The objects that it creates or uses. If the app has taken one of their names, it changes nothing. */
+  readonly needs?: readonly ObjectName[]
+}
+
+/** Defines a migration that runs once, and records itself in the table `migrations`. */
 export function recordedMigration(
   number: number,
   name: string,
-  statements: string,
-  needed: readonly ObjectName[] = [],
+  { creates, indexes = [], comment, last, needs = [] }: Definition,
 ): Migration {
   const skip = (object: ObjectName): string =>
     `RAISE WARNING 'skipped migration ${number}: ${describeObject(object, 'nodosum')} does not belong to Nodosum'; EXIT migration;`
-  const guards = ['migrations' as const, ...needed].map(
+  const guards = ['migrations' as const, ...needs].map(
     (object) => `  IF ${isForeignSql(object, namespace)} THEN\n    ${skip(object)}\n  END IF;`,
   )
-  const sql =
+  const statements = (isOnline: boolean): (string | undefined)[] => [
+    comment && `  -- ${comment}`,
+    creates && `  IF NOT (${creates[0]}) THEN\n${creates[1]}\n  END IF;`,
+    ...indexes.map((index) => createIndexSql(index, isOnline)),
+    last,
+  ]
+  const sqlOf = (isOnline: boolean): string =>
     withoutBlocking(`  -- The schema may be shared with an app, whose objects must stay untouched.
 ${guards.join('\n')}
   IF EXISTS (SELECT FROM pg_class WHERE relnamespace = ${namespace} AND relname = 'migrations') THEN
@@ -90,14 +108,10 @@ ${guards.join('\n')}
     END IF;
     IF EXISTS (SELECT FROM nodosum.migrations WHERE number = ${number}) THEN EXIT migration; END IF;
   END IF;
-${statements}
+${statements(isOnline).filter(Boolean).join('\n')}
   INSERT INTO nodosum.migrations (number, name) VALUES (1, 'tables'), (${number}, '${name}') ON CONFLICT DO NOTHING;`)
-  return { number, name, sql, isRequired: true }
-}
-
-/** Skips statements whose objects exist, so that restoring a lost record needs neither a lock nor ownership. */
-function unless(isApplied: string, statements: string): string {
-  return `  IF NOT (${isApplied}) THEN\n${statements}\n  END IF;`
+  const existsSql = creates?.[0] ?? 'true'
+  return { number, name, sql: sqlOf(false), onlineSql: sqlOf(true), indexes, existsSql }
 }
 
 /** The id that migration 6 has saved in the catalogue. The oid keeps a schema-only copy from inheriting it. */
@@ -279,11 +293,7 @@ const jobTables = `  -- Results, progress and steps by message id; the latest jo
 const claimedColumn = `  -- The number, start time and worker of the last attempt.
   ALTER TABLE nodosum.messages ADD IF NOT EXISTS claimed text;`
 
-const noTrigger = `  -- This record keeps an earlier release from adding its optional trigger rekeyed. Where that trigger exists, it stays.`
-
-function lookups(isOnline: boolean): Migration {
-  const statements = `${createIndexSql(deadLetterIndex, isOnline)}
-  -- Another role than the owner may only restore the record of this migration.
+const lookups = `  -- Another role than the owner may only restore the record of this migration.
   IF NOT has_sequence_privilege('public', pg_get_serial_sequence('nodosum.messages', 'position'), 'SELECT')
       OR pg_has_role((SELECT relowner FROM pg_class WHERE oid = 'nodosum.version'::regclass), 'USAGE') THEN
     -- Lets every node notice a sequence that logical replication has left behind.
@@ -293,32 +303,14 @@ function lookups(isOnline: boolean): Migration {
       (SELECT 'Store ' || coalesce(max(store_id), ${savedStoreIdSql})
         || ' in table ' || 'nodosum.version'::regclass::oid || '.' FROM nodosum.version));
   END IF;`
-  return { ...recordedMigration(6, 'lookups', statements), isRequired: false }
-}
-
-function history(isOnline: boolean): Migration {
-  const statements = `  -- Finds the jobs that an earlier release has finished, which are not yet in the lists of kept jobs.
-${createIndexSql(unlistedIndex, isOnline)}`
-  return { ...recordedMigration(8, 'history', statements, jobObjects), isRequired: false }
-}
 
 const turnColumn = `  -- The place in its queue of a job that was retried or postponed, from the sequence of the positions.
   ALTER TABLE nodosum.messages ADD IF NOT EXISTS turn bigint;
   EXECUTE format('GRANT USAGE ON SEQUENCE %s TO PUBLIC', pg_get_serial_sequence('nodosum.messages', 'position'));`
 
-function turns(isOnline: boolean): Migration {
-  const statements = `${unless(hasTurnColumnSql, turnColumn)}\n${createIndexSql(turnIndex, isOnline)}`
-  return { ...recordedMigration(9, 'turns', statements), isRequired: false }
-}
-
 const groupColumns = `  -- A hash of the job's group, its groupConcurrencyMax, its place in the group, and the due time that it got when it was blocked.
   ALTER TABLE nodosum.messages ADD IF NOT EXISTS group_key text COLLATE "C",
     ADD IF NOT EXISTS group_max int, ADD IF NOT EXISTS group_place bigint, ADD IF NOT EXISTS blocked_until_ms bigint;`
-
-function groups(isOnline: boolean): Migration {
-  const statements = `${unless(hasGroupColumnsSql, groupColumns)}\n${createIndexSql(groupIndex, isOnline)}`
-  return { ...recordedMigration(10, 'groups', statements), isRequired: false }
-}
 
 const clustersTable = `  -- The clusters whose servers have used these tables, and whether they have payloadKeys.
   -- A role that may only insert jobs must see them too.
@@ -331,47 +323,6 @@ const clustersTable = `  -- The clusters whose servers have used these tables, a
     END LOOP;
   END IF;`
 
-function pages(isOnline: boolean): Migration {
-  const statements = [...deadPageIndexes, ...groupNameIndexes]
-    .map((index) => createIndexSql(index, isOnline))
-    .join('\n')
-  return { ...recordedMigration(12, 'pages', statements), isRequired: false }
-}
-
-const isApplied = {
-  migrations: isOwnSql('migrations', namespace),
-  jobs: `${isOwnSql('job_records', namespace)} AND ${isOwnSql('schedules', namespace)}`,
-  workers: `EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass('nodosum.messages') AND attname = 'claimed')`,
-  ids: `EXISTS (SELECT FROM pg_proc WHERE pronamespace = ${namespace} AND proname = 'reserve_job_id' AND prosrc LIKE '%own_id.replaced%')`,
-}
-
-export const migrations: readonly Migration[] = [
-  { number: 1, name: 'tables', sql: withoutBlocking(firstTables), isRequired: true },
-  {
-    ...recordedMigration(2, 'migrations', unless(isApplied.migrations, migrationsTable)),
-    isRequired: false,
-  },
-  {
-    ...recordedMigration(3, 'jobs', unless(isApplied.jobs, jobTables), jobObjects),
-    isRequired: false,
-  },
-  {
-    ...recordedMigration(4, 'workers', unless(isApplied.workers, claimedColumn)),
-    isRequired: false,
-  },
-  { ...recordedMigration(5, 'bookmarks', noTrigger, jobObjects), isRequired: false },
-  { ...lookups(false), onlineSql: lookups(true).sql },
-  {
-    ...recordedMigration(7, 'ids', unless(isApplied.ids, ownIdFunction), jobObjects),
-    isRequired: false,
-  },
-  { ...history(false), onlineSql: history(true).sql },
-  { ...turns(false), onlineSql: turns(true).sql },
-  { ...groups(false), onlineSql: groups(true).sql },
-  { ...recordedMigration(11, 'clusters', clustersTable), isRequired: false },
-  { ...pages(false), onlineSql: pages(true).sql },
-]
-
 /** The tables of the first migration. */
 export const tables: readonly string[] = [
   'messages',
@@ -383,6 +334,69 @@ export const tables: readonly string[] = [
   'nodes',
   'version',
 ]
+
+const firstSql = withoutBlocking(firstTables)
+
+export const migrations: readonly Migration[] = [
+  {
+    number: 1,
+    name: 'tables',
+    sql: firstSql,
+    onlineSql: firstSql,
+    indexes: [],
+    existsSql: tables.map((table) => `to_regclass('nodosum.${table}') IS NOT NULL`).join(' AND '),
+  },
+  // An unreadable table of migrations keeps no statement from working.
+  {
+    ...recordedMigration(2, 'migrations', {
+      creates: [isOwnSql('migrations', namespace), migrationsTable],
+    }),
+    existsSql: hasColumnSql('migrations', 'applied'),
+  },
+  recordedMigration(3, 'jobs', {
+    creates: [hasJobTablesSql(namespace), jobTables],
+    needs: jobObjects,
+  }),
+  recordedMigration(4, 'workers', {
+    creates: [hasColumnSql('messages', 'claimed'), claimedColumn],
+  }),
+  recordedMigration(5, 'bookmarks', {
+    comment:
+      'This record keeps an earlier release from adding its optional trigger rekeyed. Where that trigger exists, it stays.',
+    needs: jobObjects,
+  }),
+  recordedMigration(6, 'lookups', { indexes: [deadLetterIndex], last: lookups }),
+  recordedMigration(7, 'ids', {
+    creates: [
+      `EXISTS (SELECT FROM pg_proc WHERE pronamespace = ${namespace} AND proname = 'reserve_job_id' AND prosrc LIKE '%own_id.replaced%')`,
+      ownIdFunction,
+    ],
+    needs: jobObjects,
+  }),
+  recordedMigration(8, 'history', {
+    comment:
+      'Finds the jobs that an earlier release has finished, which are not yet in the lists of kept jobs.',
+    indexes: [unlistedIndex],
+    needs: jobObjects,
+  }),
+  recordedMigration(9, 'turns', {
+    creates: [hasColumnSql('messages', 'turn'), turnColumn],
+    indexes: [turnIndex],
+  }),
+  recordedMigration(10, 'groups', {
+    creates: [hasColumnSql('messages', 'blocked_until_ms'), groupColumns],
+    indexes: [groupIndex],
+  }),
+  {
+    ...recordedMigration(11, 'clusters', { last: clustersTable }),
+    existsSql: hasColumnSql('known_clusters', 'known_cluster'),
+  },
+  recordedMigration(12, 'pages', { indexes: [...deadPageIndexes, ...groupNameIndexes] }),
+]
+
+export function fileOf({ number, name }: Migration): string {
+  return `${String(number).padStart(3, '0')}-${name}.sql`
+}
 
 /** All migrations in one script: the content of `postgres/schema.sql`. */
 export const postgresSchema: string = migrations.map(({ sql }) => sql).join(';\n\n')

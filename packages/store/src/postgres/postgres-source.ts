@@ -3,6 +3,7 @@
 import {
   type DatabaseClient,
   type Logger,
+  type MessageStore,
   NodosumError,
   parseClusterName,
   type StoreSource,
@@ -12,23 +13,20 @@ import { BoundTransaction } from './bound-transaction.ts'
 import { adaptToClient } from './client-probe.ts'
 import { deadCountedAlways } from './dead-counts.ts'
 import { ClientCheck, recordCluster, recordMove } from './known-cluster.ts'
-import { finishMigrations, lacksIndex } from './late-migrations.ts'
-import { describeObject, type ObjectName } from './name-conflicts.ts'
+import { finishMigrations } from './late-migrations.ts'
 import { PostgresConnection } from './postgres-connection.ts'
-import { lockTimeoutState, rethrowIdempotent, sqlStateOf, storeFailed } from './postgres-errors.ts'
+import { rethrowIdempotent } from './postgres-errors.ts'
 import { moveRecordsSql } from './postgres-job-sql.ts'
 import { PostgresLocks } from './postgres-locks.ts'
 import {
-  migrate,
-  migrationIsOff,
-  migrationWarning,
-  readFeatures,
-  readSchema,
+  migrateUnseen,
   readStoreId,
+  requireGrants,
+  requireSchema,
+  type SchemaTerms,
 } from './postgres-migrations.ts'
 import { PostgresRegistry } from './postgres-registry.ts'
-import { type Migration, tables } from './postgres-schema.ts'
-import { PostgresStore, type StoreSettings } from './postgres-store.ts'
+import { PostgresStore } from './postgres-store.ts'
 import { SchemaWatch } from './schema-watch.ts'
 import { checkClient, withOptionalRows } from './sql-client.ts'
 
@@ -48,6 +46,8 @@ const setUpTimeoutMs = 60_000
 
 const moveBatchSize = 5_000
 
+type Scope = Partial<NonNullable<Parameters<StoreSource['open']>[0]>>
+
 /** Options of `postgresStore`. */
 export interface PostgresStoreOptions {
   /**
@@ -62,7 +62,7 @@ export interface PostgresStoreOptions {
   readonly jobLeaseMs?: number | undefined
   /**
    * Whether the store creates and migrates its tables when it opens. Turn it off during logical replication, which
-   * does not copy changes of the schema. Default: true.
+   * does not copy changes of the schema. It then does not open without the required migrations. Default: true.
    */
   readonly migrate?: boolean | undefined
   /** The schema of the tables. Pass the same to `createPostgresTables`. Default: `nodosum`. */
@@ -118,46 +118,86 @@ export function postgresStore(
   const { handledKeptMs = handledKeptMsDefault, queryTimeoutMs = queryTimeoutMsDefault } = options
   const jobLeaseMs = Math.ceil(options.jobLeaseMs ?? jobLease.defaultMs)
   const schema = quotedSchema(options)
-  const migrates = options.migrate ?? true
-  return {
-    open: async (scope) => {
-      const cluster = scope === undefined ? '' : parseClusterName(scope.cluster, 'cluster')
-      const connection = new PostgresConnection(client, queryTimeoutMs)
-      const reader = scope?.transaction
-        ? new PostgresConnection(scope.transaction, queryTimeoutMs)
-        : connection
+  const refusal = options.migrate === false ? 'postgresStore has migrate: false' : undefined
+  const prepare = (connection: PostgresConnection, terms: SchemaTerms = {}) =>
+    requireSchema(client, connection, schema, { ...terms, refusal: terms.refusal ?? refusal })
+
+  async function open(scope: Scope, cluster: string): Promise<MessageStore> {
+    const { transaction, skipsMigrations, isClient, hasPayloadKeys: hasKeys, logger } = scope
+    const connection = new PostgresConnection(client, queryTimeoutMs)
+    const reader = transaction ? new PostgresConnection(transaction, queryTimeoutMs) : connection
+    const maintains = !isClient && !skipsMigrations
+    try {
+      let remainder: Awaited<ReturnType<typeof prepare>>
       try {
-        await prepareClient(reader, scope?.logger)
-        connection.isInTextMode = reader.isInTextMode
-        const found = await prepareSchema(client, reader, schema, { ...scope, migrates })
-        const hasKeys = scope?.hasPayloadKeys
-        let clientCheck: ClientCheck | null = null
-        if (hasKeys !== undefined) {
-          const own = { schema, cluster, hasKeys }
-          if (scope?.isClient) clientCheck = await ClientCheck.open(connection, reader, own)
-          else await recordCluster(connection, own, scope?.logger)
-        }
-        const store = new PostgresStore(connection, {
-          clientCheck,
-          schema,
-          cluster,
-          handledKeptMs,
-          jobLeaseMs,
-          ...found,
+        await prepareClient(reader, logger)
+        remainder = await prepare(reader, {
+          refusal: skipsMigrations || transaction ? 'this process applies none' : undefined,
+          creates: scope.createsTables ? 'empty' : undefined,
+          maintains,
         })
-        // A start must not wait for a scan of all dead letters. The node counts the rest in the background.
-        if (scope?.skipsCount !== true) await store.count(deadCountedAlways)
-        // Under a mistyped name, the store would look empty, and a pause would stop nothing.
-        if (clientCheck !== null)
-          connection.gate = (transaction) => clientCheck.admit(transaction, 'any')
-        return store
       } catch (error) {
+        // Only the pool can serve a wrapper that returns no rows, or migrate the tables.
+        const isOwn =
+          (error as Error).cause === undefined && (error as NodosumError).class === 'permanent'
+        if (transaction === undefined || !isOwn) throw error
         connection.abandon()
-        throw error
-      } finally {
-        if (reader !== connection) reader.abandon()
+        return await open({ ...scope, transaction: undefined }, cluster)
       }
-    },
+      connection.isInTextMode = reader.isInTextMode
+      const { warning, lacksIndex } = remainder
+      if (warning !== null) logger?.warn({ event: 'store.migration_missing' }, warning.message)
+      if (maintains) await requireGrants(connection, schema)
+      const storeId = await readStoreId(reader, schema)
+      let clientCheck: ClientCheck | null = null
+      if (hasKeys !== undefined) {
+        const own = { schema, cluster, hasKeys }
+        if (isClient) clientCheck = await ClientCheck.open(connection, reader, own)
+        else await recordCluster(connection, own, logger)
+      }
+      const hasLateMigrations =
+        maintains && (lacksIndex || (warning !== null && warning.class !== 'permanent'))
+      const watch = new SchemaWatch({
+        client,
+        connection,
+        schema,
+        storeId,
+        hasLateMigrations,
+        logger,
+      })
+      // A read-only database cannot be repaired yet, and must still open.
+      // In a caller's transaction, the check would keep its lock, and conflict with other serializable enqueues.
+      if (transaction === undefined) await watch.check().catch(() => undefined)
+      const store = new PostgresStore(connection, {
+        ...(await readServer(reader)),
+        clientCheck,
+        schema,
+        cluster,
+        handledKeptMs,
+        jobLeaseMs,
+        sharedId: storeId.sharedId,
+        watch,
+      })
+      // A start must not wait for a scan of all dead letters. The node counts the rest in the background.
+      if (scope.skipsCount !== true) await store.count(deadCountedAlways)
+      // Under a mistyped name, the store would look empty, and a pause would stop nothing.
+      if (clientCheck !== null)
+        connection.gate = (transaction) => clientCheck.admit(transaction, 'any')
+      return store
+    } catch (error) {
+      connection.abandon()
+      throw error
+    } finally {
+      if (reader !== connection) reader.abandon()
+    }
+  }
+
+  return {
+    open: async (scope) =>
+      await open(
+        scope ?? {},
+        scope === undefined ? '' : parseClusterName(scope.cluster, 'cluster'),
+      ),
     bindTransaction: (transaction, call) =>
       BoundTransaction.during(
         {
@@ -174,15 +214,22 @@ export function postgresStore(
         signal.addEventListener('abort', () => connection.abandon())
         await adaptToClient(connection)
       }),
-    openLocks: (scope) => new PostgresLocks(client, { ...scope, schema, queryTimeoutMs }),
+    openLocks: (scope) => new PostgresLocks(client, { ...scope, schema, queryTimeoutMs, prepare }),
     openRegistry: (scope) =>
-      new PostgresRegistry(client, { ...scope, migrates, schema, queryTimeoutMs }),
+      new PostgresRegistry(client, {
+        ...scope,
+        schema,
+        queryTimeoutMs,
+        prepare: (connection) => prepare(connection, { creates: 'empty' }),
+      }),
   }
 }
 
 /**
  * Creates or migrates the tables of `postgresStore`, as `postgres/schema.sql` does. If an optional migration fails,
- * it emits a process warning with the cause.
+ * or a long transaction delays an index, it emits a process warning with the cause.
+ *
+ * @throws `STORE_FAILED` if a required migration is missing afterwards
  */
 export function createPostgresTables(
   client: DatabaseClient,
@@ -198,36 +245,22 @@ export async function createPostgresTables(
   const options = typeof given === 'number' ? {} : (given ?? {})
   checkCallOptions('createPostgresTables(client, options)', options, schemaOptions)
   const schema = quotedSchema(options)
-  // Through a wrapper that returns no rows, every migration seems pending. Repeating one is harmless.
   const writer = withOptionalRows(client)
   await PostgresConnection.during(writer, setUpTimeoutMs, async (connection) => {
-    const cause = await migrateFully(writer, connection, schema)
-    if (cause !== null) process.emitWarning(migrationWarning(schema, cause), 'NodosumWarning')
+    // A concurrent build cannot run in a transaction, where all statements have the same start time.
+    const began = async (): Promise<unknown> =>
+      (await connection.run('SELECT now()::text AS began'))[0]?.began
+    const firstBegan = await began()
+    if (firstBegan === undefined) return await migrateUnseen(writer, connection, schema)
+    const isOnline = firstBegan !== (await began())
+    const terms = { creates: 'dropped', maintains: true, isOnline } as const
+    const { warning, lacksIndex } = await requireSchema(writer, connection, schema, terms)
+    if (warning !== null) process.emitWarning(warning.message, 'NodosumWarning')
+    if (lacksIndex && !(await finishMigrations(writer, connection, schema))) {
+      const message = `a long transaction is delaying an index of the schema ${schema}: call createPostgresTables(client) again after it`
+      process.emitWarning(message, 'NodosumWarning')
+    }
   }).catch(rethrowIdempotent)
-}
-
-/** Returns the reason why optional migrations are still missing, or null. */
-async function migrateFully(
-  client: DatabaseClient,
-  connection: PostgresConnection,
-  schema: string,
-): Promise<string | null> {
-  const { pending, conflicts } = await readSchema(connection, schema)
-  if (pending.length === 0) return null
-  // A concurrent build cannot run in a transaction, where all statements have the same start time.
-  const began = async (): Promise<unknown> =>
-    (await connection.run('SELECT now()::text AS began'))[0]?.began
-  const firstBegan = await began()
-  const isOnline = firstBegan !== (await began())
-  const failure = await migrate(client, schema, pending, isOnline)
-  if (failure !== null) return failure.message
-  if (conflicts.length > 0)
-    return `the app must first rename ${conflicts.map((name) => describeObject(name, schema)).join(' and ')}`
-  if (!isOnline || !(await lacksIndex(connection, schema))) return null
-  return await finishMigrations(client, connection, schema).then(
-    (isDone) => (isDone ? null : 'a long transaction is delaying an index'),
-    (error: Error) => error.message,
-  )
 }
 
 /**
@@ -262,10 +295,10 @@ export async function movePostgresJobs(
   }
   return await PostgresConnection.during(client, setUpTimeoutMs, async (connection) => {
     const schema = quotedSchema(rest)
+    await requireSchema(client, connection, schema, {})
     await recordMove(connection, schema, from, to)
     // Before the jobs, so that no further tick is left behind, and no paused job starts.
-    if ((await readFeatures(connection, schema)).hasRecords)
-      await connection.run(moveRecordsSql(schema), names)
+    await connection.run(moveRecordsSql(schema), names)
     return {
       jobs: await move(connection, 'messages'),
       deadLetters: await move(connection, 'dead_letters'),
@@ -288,89 +321,10 @@ async function prepareClient(connection: PostgresConnection, logger?: Logger): P
   )
 }
 
-/** Warns of the app's objects that keep a feature from this store, and returns the cause with its remedy. */
-function reportConflicts(
-  conflicts: readonly ObjectName[],
-  schema: string,
-  hasRecords: boolean,
-  logger?: Logger,
-): string | undefined {
-  // If the job tables exist, a table of migrations that is foreign or unreadable blocks no feature.
-  const names = conflicts.filter((name) => !hasRecords || name !== 'migrations')
-  if (names.length === 0) return undefined
-  const objects = names.map((name) => describeObject(name, schema.replaceAll('"', '')))
-  const obstacle = `the store needs the name of ${objects.join(' and of ')}, which it did not create: rename or move yours, run createPostgresTables(client) or postgres/schema.sql, and restart`
-  const effect = hasRecords
-    ? 'busy ordering keys slow down beside a long transaction'
-    : 'job results, progress, own ids, steps, pauses, stored schedules and job clients are unavailable'
-  logger?.warn({ event: 'store.name_conflict' }, `${effect}, because ${obstacle}`)
-  return obstacle
-}
-
-/** The last migration that a client needs. */
-const jobTablesMigration = 3
-
-/** Applies the migrations that an existing schema lacks. */
-async function prepareSchema(
-  client: DatabaseClient,
+async function readServer(
   connection: PostgresConnection,
-  schema: string,
-  scope: Partial<Parameters<StoreSource['open']>[0]> & { readonly migrates: boolean },
-): Promise<
-  Pick<StoreSettings, 'sharedId' | 'outdated' | 'isUtf8' | 'features' | 'recordsObstacle' | 'watch'>
-> {
-  const { createsTables, skipsMigrations, isClient, migrates, logger } = scope
-  const { missingTables, pending, conflicts } = await readSchema(connection, schema)
-  const apply = async (wanted: readonly Migration[]): Promise<NodosumError | null> => {
-    if (wanted.length === 0) return null
-    if (migrates) return await migrate(client, schema, wanted)
-    const refusal = storeFailed('permanent', migrationIsOff)
-    if (wanted.some(({ isRequired }) => isRequired)) throw refusal
-    return refusal
-  }
-  if (missingTables.includes('messages')) {
-    const message = `the tables of postgresStore are missing from the schema ${schema}: call createPostgresTables(client) once, or run postgres/schema.sql`
-    if (!createsTables || missingTables.length < tables.length)
-      throw new NodosumError('ERR_NODOSUM_STORE_FAILED', message)
-    await apply(pending).catch((cause: NodosumError) => {
-      if (cause.class !== 'permanent') throw cause
-      const reason = `${message} (this node cannot create them: ${cause.message})`
-      throw new NodosumError('ERR_NODOSUM_STORE_FAILED', reason, { cause })
-    })
-    return await prepareSchema(client, connection, schema, { ...scope, createsTables: false })
-  }
-  const isVersion1 = missingTables.includes('version')
-  let features = await readFeatures(connection, schema)
-  const wanted = pending.filter(({ number }) => {
-    if (skipsMigrations) return false
-    // A table that was dropped is not silently replaced by an empty one.
-    if (number === 1) return isVersion1
-    return !isClient || (!features.hasRecords && number <= jobTablesMigration)
-  })
-  let outdated: NodosumError | null = null
-  const failure = await apply(wanted).catch((cause: NodosumError) => {
-    if (cause.class !== 'permanent' && sqlStateOf(cause) !== lockTimeoutState) throw cause
-    const effect = isVersion1 ? ', so all jobs share one queue' : ''
-    const message = `cannot migrate the schema ${schema} (${cause.message})${effect}; run postgres/schema.sql as its owner, and restart`
-    const details = { needsMigration: true }
-    outdated = new NodosumError('ERR_NODOSUM_STORE_FAILED', message, { cause, details })
-    return cause
-  })
-  const warning = failure === null ? undefined : migrationWarning(schema, failure.message)
-  if (warning !== undefined) logger?.warn({ event: 'store.migration_missing' }, warning)
-  const storeId = isVersion1 && outdated !== null ? null : await readStoreId(connection, schema)
-  const [row] = await connection.run(`SELECT current_setting('server_encoding') AS encoding`)
-  if (wanted.length > 0) features = await readFeatures(connection, schema)
-  const recordsObstacle = reportConflicts(conflicts, schema, features.hasRecords, logger) ?? warning
-  const hasLateMigrations =
-    !isClient &&
-    wanted.length > 0 &&
-    (failure === null ? await lacksIndex(connection, schema) : failure.class !== 'permanent')
-  const watch =
-    storeId && new SchemaWatch({ client, connection, schema, storeId, hasLateMigrations, logger })
-  // A read-only database cannot be repaired yet, and must still open.
-  // In a caller's transaction, the check would keep its lock, and conflict with other serializable enqueues.
-  if (scope.transaction === undefined) await watch?.check().catch(() => undefined)
-  const sharedId = storeId?.sharedId ?? null
-  return { sharedId, outdated, features, recordsObstacle, watch, isUtf8: row?.encoding === 'UTF8' }
+): Promise<{ isUtf8: boolean; hasLz4: boolean }> {
+  const [row] = await connection.run(`SELECT current_setting('server_encoding') AS encoding,
+    (SELECT name FROM pg_settings WHERE name = 'default_toast_compression' AND 'lz4' = ANY (enumvals)) AS compression`)
+  return { isUtf8: row?.encoding === 'UTF8', hasLz4: row?.compression != null }
 }

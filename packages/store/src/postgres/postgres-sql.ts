@@ -13,16 +13,6 @@ const filter =
   'AND reason = coalesce($3, reason) AND died_ms < coalesce($4, died_ms + 1)'
 
 /**
- * Builds the SQL condition that matches a claimed row, using four parameters from `$first`. The position
- * alone is not enough, because a failover or restore can rewind the sequence. The condition also fails after
- * a later claim, which raises `attempts` and `due_ms`.
- */
-function matchClaim(first: number): string {
-  return `position = $${first} AND id = coalesce($${first + 1}, id)
-    AND attempts = coalesce($${first + 2}, attempts) AND due_ms <= coalesce($${first + 3}, due_ms)`
-}
-
-/**
  * A true condition that makes its statement fail instead of waiting for an app's transaction, long before PostgreSQL
  * looks for a deadlock. Even a running job can be locked, by a call that raced with its claim. The setting lasts until
  * the commit, so this must never run in the app's transaction.
@@ -41,7 +31,7 @@ export function deleteAcked(schema: string, positions: string, ids: string): str
     AND CASE WHEN (SELECT ${positions}::text) <> '{}' THEN ${briefLockWait} END`
 }
 
-const requeuedColumns = 'id, application, envelope, payload, accepted_ms, failures'
+const requeuedColumns = 'id, application, envelope, payload, accepted_ms, failures, cluster'
 
 export const deadLetterColumns = `position, id, application, envelope,
       octet_length(payload) AS payload_bytes, accepted_ms, expires_ms, attempts, failures, died_ms, reason`
@@ -49,10 +39,8 @@ export const deadLetterColumns = `position, id, application, envelope,
 export type StoreSql = Readonly<
   Record<
     | 'count'
-    | 'append'
     | 'due'
     | 'delivered'
-    | 'postponed'
     | 'dead'
     | 'list'
     | 'listById'
@@ -74,18 +62,12 @@ export type StoreSql = Readonly<
 
 /**
  * @param schema a quoted identifier
- * @param cluster a validated cluster name; empty for all clusters, null for a schema of version 1
+ * @param cluster a validated cluster name; empty for all clusters
  */
-export function storeSql(schema: string, cluster: string | null, hasRecords: boolean): StoreSql {
+export function storeSql(schema: string, cluster: string): StoreSql {
   const own = cluster ? `cluster IN ('${cluster}', '')` : 'true'
-  const scope = cluster === null ? '' : ', cluster'
-  const key = cluster === null ? '' : ', application, ordering_key'
-  // Without it, the job would return to the delay in its envelope.
-  const [queued, queuedValues] =
-    cluster === null ? ['', ''] : [', run_at_ms, route, priority', ', due_ms, route, priority']
-  const delivered = `${deleteAcked(schema, '$1', '$2')} RETURNING position, id`
   // Also wakes the next job of each ordering key, so that a crash cannot come between the two.
-  const deliveredInOrder = `WITH gone AS (${delivered}, cluster, application, ordering_key),
+  const delivered = `WITH gone AS (${deleteAcked(schema, '$1', '$2')} RETURNING position, id, cluster, application, ordering_key),
     followed AS MATERIALIZED (SELECT position, id, application, ordering_key, CASE WHEN ordering_key IS NOT NULL THEN (
       SELECT position FROM ${schema}.messages WHERE cluster = gone.cluster AND application = gone.application
         AND ordering_key <= gone.ordering_key AND (ordering_key, position) >= (gone.ordering_key, 0)
@@ -98,18 +80,16 @@ export function storeSql(schema: string, cluster: string | null, hasRecords: boo
     FROM ${schema}.dead_letters${source} AND ${unplanned(`${own} AND ${filter}`)} AND ${postgresHint('died_ms')}
       AND ${position} > (SELECT $5::bigint) ORDER BY ${position} LIMIT $6`
   // The cleaner looks at the steps of an old dead letter only once a week, which is too late for a deleted one.
-  const withRecords = hasRecords
-    ? `, records AS (DELETE FROM ${schema}.job_records WHERE (id, name) IN (SELECT id, name FROM ${schema}.job_records AS own
+  const withRecords = `, records AS (DELETE FROM ${schema}.job_records WHERE (id, name) IN (SELECT id, name FROM ${schema}.job_records AS own
       WHERE id IN (SELECT id COLLATE "C" FROM gone)
         AND NOT EXISTS (SELECT FROM ${schema}.job_records WHERE id = own.id AND name = 'outcome')
       FOR UPDATE SKIP LOCKED))`
-    : ''
   const { given, isListed, value } = changedRows(1)
   const hasId = `${isListed} AND id = coalesce(${value(0)}, id)`
   const insertLetters = (
     position: string,
-  ): string => `INSERT INTO ${schema}.dead_letters (position, ${columns}${scope}, attempts, died_ms, reason, failures)
-    SELECT ${position}, ${columns.replace('envelope', `coalesce(${value(5)}, envelope)`)}${scope}, attempts,
+  ): string => `INSERT INTO ${schema}.dead_letters (position, ${columns}, cluster, attempts, died_ms, reason, failures)
+    SELECT ${position}, ${columns.replace('envelope', `coalesce(${value(5)}, envelope)`)}, cluster, attempts,
       ${value(6, 'bigint')}, ${value(7)}, ${value(8)} FROM gone WHERE ${value(9, 'boolean')}`
   const freePosition = `greatest((SELECT max(position) FROM ${schema}.dead_letters), (SELECT max(position) FROM gone))
     + row_number() OVER (ORDER BY position)`
@@ -120,8 +100,6 @@ export function storeSql(schema: string, cluster: string | null, hasRecords: boo
     count: `SELECT (SELECT count(*) FROM ${schema}.messages WHERE ${own}) AS pending,
     (SELECT count(*) FROM (SELECT FROM ${schema}.dead_letters WHERE ${own} LIMIT $1::int) AS counted) AS dead,
     pg_total_relation_size('${schema}.messages') + pg_total_relation_size('${schema}.dead_letters') AS bytes`,
-    append: `INSERT INTO ${schema}.messages (${columns}, due_ms, attempts)
-    SELECT $1, $2, $3, $4, $5, $6, $7, $8 WHERE ${whileOpen} RETURNING position`,
     due: `WITH due AS MATERIALIZED (
       SELECT position, octet_length(payload) AS bytes FROM ${schema}.messages
       WHERE ${own} AND due_ms <= $1 AND (id NOT LIKE 'pin-%' OR starts_with(id, $2) OR expires_ms <= $3)
@@ -131,33 +109,33 @@ export function storeSql(schema: string, cluster: string | null, hasRecords: boo
       WHERE total = bytes OR total <= $5)
     UPDATE ${schema}.messages AS m SET due_ms = $6, attempts = attempts + 1
     FROM few WHERE m.position = few.position RETURNING m.*`,
-    delivered: cluster === null ? delivered : deliveredInOrder,
-    postponed: `UPDATE ${schema}.messages SET due_ms = $1, attempts = $2, failures = $3
-    WHERE ${matchClaim(4)} RETURNING position`,
-    // It matches a claim as `matchClaim` does. If a restore rewinds the sequence, a dead letter may already have
-    // a job's position. Then pick a new one. Unlike a lookup, ON CONFLICT uses the index under any cached plan.
+    delivered,
+    // The position alone does not identify a claim, because a failover or restore can rewind the sequence, and a later
+    // claim raises `attempts` and `due_ms`. After a rewind, a dead letter may already have a job's position. Then pick
+    // a new one. Unlike a lookup, ON CONFLICT uses the index under any cached plan.
     dead: `WITH ${given}, gone AS (DELETE FROM ${schema}.messages WHERE ${hasId}
       AND coalesce(attempts = ${value(1, 'int')}, true) AND coalesce(due_ms <= ${value(2, 'bigint')}, true)
-      AND coalesce(${value(3, 'boolean')} = ${cluster === null ? 'NULL' : 'running'}, true)
-      AND coalesce(${value(4)} = ${cluster === null ? 'NULL' : 'route'}, true) AND ${briefLockWait} RETURNING *),
+      AND coalesce(${value(3, 'boolean')} = running, true)
+      AND coalesce(${value(4)} = route, true) AND ${briefLockWait} RETURNING *),
     letter AS (${insertLetters('position')} ON CONFLICT (position) DO NOTHING RETURNING position),
     moved AS (${insertLetters(freePosition)} AND position NOT IN (SELECT position FROM letter))
-    SELECT position${key} FROM gone`,
+    SELECT position, application, ordering_key FROM gone`,
     list: list(`, ${inIndexOrder} WHERE $1::text IS NULL AND ${deadOfApplication('$2')}`),
     // With a plain position, the planner may walk the primary key instead of the index of ids.
     listById: list(' WHERE id = $1::text', 'position + 0'),
     payload: `SELECT payload FROM ${schema}.dead_letters WHERE position = $1 AND id = coalesce($2, id)`,
     // Keep the position if it is free, because encrypted failure messages are bound to it.
+    // Without `run_at_ms`, the job would return to the delay in its envelope.
     revive: `WITH ${given}, gone AS (
       DELETE FROM ${schema}.dead_letters AS letter WHERE ${hasId} AND ${briefLockWait}
-      RETURNING position, ${requeuedColumns}${scope}, ${value(1, 'bigint')} AS expires_ms, ${value(2, 'bigint')} AS due_ms,
+      RETURNING position, ${requeuedColumns}, ${value(1, 'bigint')} AS expires_ms, ${value(2, 'bigint')} AS due_ms,
         coalesce(${value(3)}, 'unrouted') AS route, coalesce(${value(4, 'int')}, 0) AS priority,
         (SELECT true FROM ${schema}.messages WHERE position = letter.position) IS NOT NULL AS is_taken),
-    kept AS (INSERT INTO ${schema}.messages (position, ${requeuedColumns}${scope}, expires_ms, due_ms, attempts${queued})
+    kept AS (INSERT INTO ${schema}.messages (position, ${requeuedColumns}, expires_ms, due_ms, attempts, run_at_ms, route, priority)
       OVERRIDING SYSTEM VALUE
-      SELECT position, ${requeuedColumns}${scope}, expires_ms, due_ms, 0${queuedValues} FROM gone WHERE NOT is_taken),
-    moved AS (INSERT INTO ${schema}.messages (${requeuedColumns}${scope}, expires_ms, due_ms, attempts${queued})
-      SELECT ${requeuedColumns}${scope}, expires_ms, due_ms, 0${queuedValues} FROM gone WHERE is_taken ORDER BY position)
+      SELECT position, ${requeuedColumns}, expires_ms, due_ms, 0, due_ms, route, priority FROM gone WHERE NOT is_taken),
+    moved AS (INSERT INTO ${schema}.messages (${requeuedColumns}, expires_ms, due_ms, attempts, run_at_ms, route, priority)
+      SELECT ${requeuedColumns}, expires_ms, due_ms, 0, due_ms, route, priority FROM gone WHERE is_taken ORDER BY position)
     SELECT position FROM gone`,
     rewriteDead: `WITH ${given} UPDATE ${schema}.dead_letters SET envelope = ${value(1)}
     WHERE ${hasId} AND ${briefLockWait} RETURNING position`,
@@ -266,14 +244,10 @@ const wokenMark = ' (woken)'
 /** A node renews its row in the table `nodes` several times within this time. */
 const abandonedMs = 60_000
 
-/** The optional migrations that a schema has. */
-export interface SchemaFeatures {
-  readonly hasRecords: boolean
-  readonly hasWorkers: boolean
-  readonly hasTurns: boolean
-  /** The columns of migration 10. Limits already hold while its index is being built. */
-  readonly hasGroups: boolean
-  readonly hasGroupIndex: boolean
+/** What the text of a statement depends on. */
+export interface SqlSettings {
+  /** A quoted identifier. */
+  readonly schema: string
   /** Whether the server can compress values with LZ4. */
   readonly hasLz4: boolean
 }
@@ -282,40 +256,27 @@ export interface SchemaFeatures {
  * A true condition that makes its statement compress large values with LZ4. With the default method, compression is most
  * of the server's work for a payload or result of 100 KB. Like `briefLockWait`, it must never run in the app's transaction.
  */
-export function fastCompression({ hasLz4 }: SchemaFeatures): string {
+export function fastCompression({ hasLz4 }: SqlSettings): string {
   return hasLz4
     ? "(SELECT set_config('default_toast_compression', 'lz4', true)) IS NOT NULL"
     : 'true'
 }
 
-/** The order of the ready jobs within a queue and priority. */
-export function placeIn({ hasTurns }: SchemaFeatures): string {
-  return hasTurns ? placeSql : 'position'
-}
-
 /** Inserts the jobs of `insertValues`. A FROM clause must follow that yields each row as `r`. */
-export function insertRows(
-  schema: string,
-  { hasGroups }: SchemaFeatures,
-  position?: string,
-): string {
+export function insertRows({ schema }: SqlSettings, position?: string): string {
   const [column, value] = position
     ? [', position) OVERRIDING SYSTEM VALUE', `, ${position}`]
     : [')', '']
-  const [groupColumns, groupValues] = hasGroups
-    ? [', group_key, group_max', ', r->>-2, (r->>-1)::int']
-    : ['', '']
   return `INSERT INTO ${schema}.messages (cluster, ${columns}, due_ms, attempts, failures, route, priority, running,
-      run_at_ms, ordering_key${groupColumns}${column}
+      run_at_ms, ordering_key, group_key, group_max${column}
     SELECT $1::text, r->>0, r->>1, r->>2, substring($2::bytea FROM (r->3)::int FOR (r->4)::int),
       (r->5)::bigint, (r->6)::bigint, (r->7)::bigint, (r->8)::int, r->>9, r->>10, (r->11)::int,
-      (r->12)::boolean, (r->>13)::bigint, r->>14${groupValues}${value}`
+      (r->12)::boolean, (r->>13)::bigint, r->>14, r->>-2, (r->>-1)::int${value}`
 }
 
-export function jobColumns(nowMs: string, hasWorkers: boolean): string {
+export function jobColumns(nowMs: string): string {
   return `position, id, application, envelope, octet_length(payload) AS payload_bytes, accepted_ms, expires_ms,
-    attempts, failures, ${runAtSql} AS run_at_ms, ${jobStateSql(nowMs)} AS state
-    ${hasWorkers ? ', claimed' : ''}`
+    attempts, failures, ${runAtSql} AS run_at_ms, ${jobStateSql(nowMs)} AS state, claimed`
 }
 
 /** Makes a job due at `$3`. */
@@ -357,14 +318,13 @@ export const placeColumns = 'position, application, route, priority, due_ms'
 const wantedKeptMs = 60_000
 
 /** In each statement, `$1` is the cluster. A batch is a JSON array of rows, which every client can bind. */
-export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
-  const { hasRecords, hasWorkers, hasTurns, hasGroups, hasGroupIndex } = features
-  const place = placeIn(features)
+export function queueSql(settings: SqlSettings): QueueSql {
+  const { schema } = settings
   const messages = `${schema}.messages`
   const own = "cluster IN ($1, '')"
   const heldAttempts = '((SELECT $3::text::jsonb) ->> id)::int'
   const state = jobStateSql('$2::bigint')
-  const shown = jobColumns('$2::bigint', hasWorkers)
+  const shown = jobColumns('$2::bigint')
   const jobs = `SELECT ${shown} FROM ${messages} WHERE ${own}`
   const listed = `SELECT ${shown}, CASE WHEN octet_length(payload) <= $12::int THEN payload END AS payload
     FROM ${messages}`
@@ -395,35 +355,20 @@ export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
     WHERE cluster > clusters.name AND ${index} ORDER BY cluster LIMIT 1)`
   const isRegistered = (cluster: string): string => `EXISTS (SELECT FROM ${schema}.nodes
     WHERE cluster = ${cluster} AND renewed > clock_timestamp() - interval '${abandonedMs} ms')`
-  const stopped = `UNION ALL SELECT id FROM ${schema}.job_records
-    WHERE name = 'stopped' AND id = ANY (ARRAY(SELECT jsonb_object_keys($3::text::jsonb)))`
   const sequence = `(SELECT pg_get_serial_sequence('${messages}', 'position')::regclass)`
-  // With the index, polls notice a group that has stalled, so a job can stay blocked until it expires.
+  // Polls notice a group that has stalled, so a job can stay blocked until it expires.
   const renewedBlock = `CASE WHEN ${isBlockedSql} AND group_key IS NOT NULL AND expires_ms > $2::bigint
     THEN ${blockedUntilSql('$2::bigint')} END`
-  const promoted = hasGroupIndex
-    ? `coalesce(${renewedBlock}, 0), blocked_until_ms = ${renewedBlock}`
-    : '0'
-  const wokenMs = hasWorkers
-    ? `CASE WHEN claimed LIKE '%${wokenMark}' THEN (r->>18)::bigint END`
-    : 'NULL::bigint'
+  const wokenMs = `CASE WHEN claimed LIKE '%${wokenMark}' THEN (r->>18)::bigint END`
   const deferredMs = `CASE WHEN ${wokenMs} IS NULL THEN (r->13)::bigint ELSE 0 END`
-  const regrouped = `, group_key = coalesce(r->>19, group_key), group_max = coalesce((r->>20)::int, group_max),
-    group_place = CASE WHEN NOT (r->16)::boolean THEN group_place END`
   const { given, isListed, value } = changedRows(2)
-  // A blocked job that loses its limit becomes due, because no group would wake it.
-  const relimited = `, group_key = ${value(3)}, group_max = ${value(4, 'int')},
-    due_ms = CASE WHEN ${value(3)} IS NULL AND ${isBlockedSql} THEN run_at_ms ELSE due_ms END`
   // The time that a job has waited for its group's limit is the user's choice, and no sign of a backlog.
-  const dueSinceMs = 'coalesce(run_at_ms, accepted_ms)'
-  const waitingSinceMs = hasGroups
-    ? `CASE WHEN (${isBlockedSql}) IS NOT TRUE THEN greatest(${dueSinceMs},
-        CASE WHEN blocked_until_ms <= $2::bigint THEN blocked_until_ms END) END`
-    : dueSinceMs
+  const waitingSinceMs = `CASE WHEN (${isBlockedSql}) IS NOT TRUE THEN greatest(coalesce(run_at_ms, accepted_ms),
+    CASE WHEN blocked_until_ms <= $2::bigint THEN blocked_until_ms END) END`
   const worker = `CASE WHEN split_part(claimed, ' ', 1) = attempts::text THEN split_part(claimed, ' ', 3) END`
   // The worker of a running job, or what hides another from claims.
-  const hold = `CASE WHEN running THEN ${hasWorkers ? worker : 'NULL'}
-    ${hasGroups ? `WHEN ${isBlockedSql} THEN 'group'` : ''} WHEN ${isParked} THEN 'key' END`
+  const hold = `CASE WHEN running THEN ${worker}
+    WHEN ${isBlockedSql} THEN 'group' WHEN ${isParked} THEN 'key' END`
   // The last condition is not parallel safe, which keeps this background scan to one of the server's cores.
   const countPending = `SELECT application, ${state} AS state, count(*) AS count, min(${waitingSinceMs}) AS oldest,
         route, ${hold} AS hold FROM ${messages} WHERE ${own} GROUP BY 1, 2, route, hold
@@ -434,20 +379,21 @@ export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
   return {
     // `$4` is 1 in the app's transaction.
     insert: `WITH added AS (
-        ${insertRows(schema, features)}
+        ${insertRows(settings)}
         FROM jsonb_array_elements($3::text::jsonb) AS r
-        WHERE CASE WHEN $4::int > 0 THEN true ELSE ${fastCompression(features)} END RETURNING position)
+        WHERE CASE WHEN $4::int > 0 THEN true ELSE ${fastCompression(settings)} END RETURNING position)
       SELECT string_agg(position::text, ',' ORDER BY position) AS positions FROM added`,
     // Rows of an earlier release have no cluster. The first cluster that finds them due adopts them.
-    promote: `UPDATE ${messages} SET cluster = $1, due_ms = ${promoted}, parked = false,
+    promote: `UPDATE ${messages} SET cluster = $1, parked = false,
+        due_ms = coalesce(${renewedBlock}, 0), blocked_until_ms = ${renewedBlock},
         route = CASE WHEN running THEN 'lost'
-          WHEN due_ms = 0 OR expires_ms <= $2::bigint THEN 'unrouted' ELSE route END
-        ${hasTurns ? `, turn = CASE WHEN turn = 0 THEN nextval(${sequence}) ELSE turn END` : ''}
+          WHEN due_ms = 0 OR expires_ms <= $2::bigint THEN 'unrouted' ELSE route END,
+        turn = CASE WHEN turn = 0 THEN nextval(${sequence}) ELSE turn END
       WHERE position = ANY (${due('$1', '$4::bigint')} || ${due("''", '0')} || ARRAY(
         SELECT position FROM ${messages} WHERE ${expiring} AND expires_ms BETWEEN $4::bigint AND $2::bigint
-        ORDER BY expires_ms LIMIT $3 FOR UPDATE SKIP LOCKED)) RETURNING ${placeColumns}${hasTurns ? ', turn' : ''}`,
+        ORDER BY expires_ms LIMIT $3 FOR UPDATE SKIP LOCKED)) RETURNING ${placeColumns}, turn`,
     wantReady: want(`${readyByPosition} AND application = $2 AND route = $3 AND priority = $4::int
-      AND ${place} >= $5::bigint ORDER BY cluster, ${place}`),
+      AND ${placeSql} >= $5::bigint ORDER BY cluster, ${placeSql}`),
     wantDue: want(
       'cluster = $1 AND due_ms > 0 AND due_ms BETWEEN $2::bigint AND $3::bigint ORDER BY due_ms',
     ),
@@ -457,7 +403,7 @@ export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
       WHERE ${own} AND id = ANY (ARRAY(SELECT jsonb_array_elements_text($2::text::jsonb))) AND id = r->>'id'
         AND position = coalesce((r->>'position')::bigint, position) AND running
         AND attempts = (r->'attempts')::int AND (due_ms = (r->'untilMs')::bigint OR route = 'lost')
-        ${hasWorkers ? `AND replace(replace(claimed, '${wokenMark}', ''), ' (failed)', '') IS NOT DISTINCT FROM r->>'claimed'` : ''}
+        AND replace(replace(claimed, '${wokenMark}', ''), ' (failed)', '') IS NOT DISTINCT FROM r->>'claimed'
         AND ${briefLockWait} RETURNING ${placeColumns}`,
     // One index lookup per job. With both conditions in the index, each job would look up the whole batch,
     // and a plain equality would allow a hash join that scans the table.
@@ -465,10 +411,11 @@ export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
         route = coalesce(r->>7, route), priority = coalesce((r->>8)::int, priority), running = (r->9)::boolean,
         run_at_ms = coalesce(${wokenMs}, (r->>10)::bigint, run_at_ms), ordering_key = coalesce(r->>11, ordering_key),
         cluster = coalesce(nullif(cluster, ''), $1), expires_ms = expires_ms + ${deferredMs},
-        envelope = coalesce(r->>15, envelope)
-        ${hasWorkers ? ", claimed = CASE WHEN (r->14)::boolean THEN 'failed' ELSE claimed END" : ''}
-        ${hasTurns ? ', turn = CASE WHEN (r->16)::boolean THEN 0 ELSE turn END' : ''}
-        ${hasGroups ? regrouped : ''}
+        envelope = coalesce(r->>15, envelope),
+        claimed = CASE WHEN (r->14)::boolean THEN 'failed' ELSE claimed END,
+        turn = CASE WHEN (r->16)::boolean THEN 0 ELSE turn END,
+        group_key = coalesce(r->>19, group_key), group_max = coalesce((r->>20)::int, group_max),
+        group_place = CASE WHEN NOT (r->16)::boolean THEN group_place END
       FROM jsonb_array_elements($2::text::jsonb) AS r
       WHERE position + 0 = ANY ($3::text::bigint[]) AND position = ANY (ARRAY[(r->0)::bigint]) AND id = coalesce(r->>1, id)
         AND attempts = coalesce((r->>2)::int, attempts) AND due_ms <= coalesce((r->>3)::bigint, due_ms)
@@ -479,7 +426,7 @@ export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
         AND attempts = ($2::text::jsonb ->> id)::int AND position < (
           SELECT max(position + 0) FROM ${messages} WHERE cluster = $1 AND id BETWEEN ${ownId} AND ${ownId} || '~'
             AND ${jobStateSql('$3::bigint')} <> 'delayed')
-      RETURNING ${jobColumns('0', false)}, payload, ordering_key`,
+      RETURNING ${jobColumns('0')}, payload, ordering_key`,
     // Skips locked rows, because waiting for them could deadlock with a batch of acks.
     renew: `WITH renewed AS (UPDATE ${messages} SET due_ms = $4 WHERE position = ANY (ARRAY(
         SELECT position FROM ${messages} WHERE position = ANY ($2::text::bigint[])
@@ -489,9 +436,10 @@ export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
       UNION ALL SELECT id FROM jsonb_array_elements_text($5::text::jsonb) AS contested (id)
         WHERE id NOT IN (SELECT id FROM ${messages} WHERE position = ANY ($2::text::bigint[]))
           AND (SELECT true FROM ${schema}.dead_letters WHERE id = contested.id LIMIT 1) IS NULL
-      ${hasRecords ? stopped : ''}`,
+      UNION ALL SELECT id FROM ${schema}.job_records
+        WHERE name = 'stopped' AND id = ANY (ARRAY(SELECT jsonb_object_keys($3::text::jsonb)))`,
     // $2: the time. $3: the application. A job whose lease has ended no longer counts.
-    runningClaims: `SELECT concat(position, ' ', ${hasWorkers ? "split_part(claimed, ' ', 2)" : "''"}) AS claim
+    runningClaims: `SELECT concat(position, ' ', split_part(claimed, ' ', 2)) AS claim
       FROM ${messages} WHERE cluster = $1 AND ${held} AND due_ms > $2::bigint AND application = $3 AND running`,
     countPending,
     count: `${countPending}
@@ -533,7 +481,10 @@ export function queueSql(schema: string, features: SchemaFeatures): QueueSql {
         SELECT position FROM ${messages} WHERE id = ANY (ARRAY(SELECT jsonb_array_elements_text($3::text::jsonb)))
           AND ${own} AND application || '' = $2 AND priority + 0 < $4::int AND NOT running FOR NO KEY UPDATE SKIP LOCKED))
       RETURNING ${placeColumns}`,
-    rewrite: `WITH ${given} UPDATE ${messages} SET envelope = ${value(1)}, priority = ${value(2, 'int')} ${hasGroups ? relimited : ''}
+    // A blocked job that loses its limit becomes due, because no group would wake it.
+    rewrite: `WITH ${given} UPDATE ${messages} SET envelope = ${value(1)}, priority = ${value(2, 'int')},
+        group_key = ${value(3)}, group_max = ${value(4, 'int')},
+        due_ms = CASE WHEN ${value(3)} IS NULL AND ${isBlockedSql} THEN run_at_ms ELSE due_ms END
       WHERE ${own} AND ${isListed} AND id || '' = ${value(0)} AND NOT running AND ${briefLockWait} RETURNING ${placeColumns}`,
     // Any running node makes due jobs ready. The table of nodes counts only where this cluster uses it too.
     abandoned: `WITH RECURSIVE clusters (name) AS (SELECT ''::text COLLATE "C" UNION ALL

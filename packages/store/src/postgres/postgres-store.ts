@@ -18,7 +18,6 @@ import { postgresHintValues } from '../list-hint.ts'
 import { deadLetterOf, filterValues, jobOf, messageOf } from '../message-rows.ts'
 import { WriteBatcher } from '../write-batcher.ts'
 import { BoundTransaction } from './bound-transaction.ts'
-import { keySql } from './key-sql.ts'
 import type { ClientCheck } from './known-cluster.ts'
 import { LockAwareBatcher } from './lock-aware-batcher.ts'
 import { PostgresAcks } from './postgres-acks.ts'
@@ -30,7 +29,7 @@ import { postgresNewest } from './postgres-newest.ts'
 import { PostgresQueues, type Retry } from './postgres-queues.ts'
 import { PostgresRecords } from './postgres-records.ts'
 import { PostgresSharedJobs } from './postgres-shared-jobs.ts'
-import { keyColumn, type SchemaFeatures, type StoreSql, storeSql } from './postgres-sql.ts'
+import { keyColumn, type SqlSettings, type StoreSql, storeSql } from './postgres-sql.ts'
 import { PostgresVacuum } from './postgres-vacuum.ts'
 import { RowBatcher } from './row-batcher.ts'
 import type { SchemaWatch } from './schema-watch.ts'
@@ -49,18 +48,12 @@ const countIntervalMs = 10_000
 /** The least time that an insert waits for a connection, also if it has queued behind a slow batch. */
 const insertWaitMinMs = 1_000
 
-export interface StoreSettings {
-  readonly features: SchemaFeatures
-  readonly schema: string
+export interface StoreSettings extends SqlSettings {
   readonly cluster: string
   readonly handledKeptMs: number
   readonly jobLeaseMs: number
-  /** The id of the store. Null if its schema is still of version 1. */
-  readonly sharedId: string | null
-  /** The reason why a migration is missing. */
-  readonly outdated: NodosumError | null
-  readonly recordsObstacle: string | undefined
-  readonly watch: SchemaWatch | null
+  readonly sharedId: string
+  readonly watch: SchemaWatch
   readonly isUtf8: boolean
   /** Null unless this is a client. */
   readonly clientCheck: ClientCheck | null
@@ -78,81 +71,57 @@ interface Insert {
 /** The messages of one cluster in PostgreSQL. */
 export class PostgresStore implements MessageStore {
   readonly leaseMs: number
-  readonly queues: PostgresQueues | undefined
-  readonly newest: NewestRows | undefined
-  readonly records: PostgresRecords | undefined
-  readonly shared: PostgresSharedJobs | undefined
-  readonly recordsObstacle: string | undefined
+  readonly queues: PostgresQueues
+  readonly newest: NewestRows
+  readonly records: PostgresRecords
+  readonly shared: PostgresSharedJobs
   readonly #connection: PostgresConnection
   readonly #sql: StoreSql
   readonly #handledKeptMs: number
-  readonly #watch: SchemaWatch | null
-  #outdated: NodosumError | null
+  readonly #watch: SchemaWatch
   readonly #isUtf8: boolean
   readonly #clientCheck: ClientCheck | null
-  readonly #groupRows: PostgresGroupRows | undefined
+  readonly #groupRows: PostgresGroupRows
   readonly #acks: PostgresAcks
-  readonly #inserts: WriteBatcher<Insert, number | number[]> | undefined
-  readonly #retries: LockAwareBatcher<Retry, boolean> | undefined
+  readonly #inserts: WriteBatcher<Insert, number | number[]>
+  readonly #retries: LockAwareBatcher<Retry, boolean>
   readonly #deaths: RowBatcher
   readonly #revivals: RowBatcher
   readonly #deadRewrites: RowBatcher
-  readonly #rewrites: RowBatcher | undefined
+  readonly #rewrites: RowBatcher
   #stats = { pending: 0, dead: 0, bytes: 0 }
   #appending = 0
   #insertFailedMs = 0
   #countedMs = 0
   #prunedMs = Number.NEGATIVE_INFINITY
 
-  constructor(
-    connection: PostgresConnection,
-    {
-      schema,
-      cluster,
-      handledKeptMs,
-      jobLeaseMs,
-      sharedId,
-      outdated,
-      watch,
-      isUtf8,
-      clientCheck,
-      features,
-      recordsObstacle,
-    }: StoreSettings,
-  ) {
+  constructor(connection: PostgresConnection, settings: StoreSettings) {
+    const { schema, cluster, handledKeptMs, jobLeaseMs, watch, isUtf8, clientCheck } = settings
     this.leaseMs = jobLeaseMs
-    this.recordsObstacle = recordsObstacle
     this.#connection = connection
     this.#handledKeptMs = handledKeptMs
-    this.#outdated = outdated
     this.#watch = watch
     this.#isUtf8 = isUtf8
     this.#clientCheck = clientCheck
-    this.#sql = storeSql(schema, sharedId === null ? null : cluster, features.hasRecords)
-    if (sharedId !== null)
-      this.#groupRows = new PostgresGroupRows(connection, { schema, cluster, features, isUtf8 })
+    this.#sql = storeSql(schema, cluster)
+    this.#groupRows = new PostgresGroupRows(connection, settings)
     this.#acks = new PostgresAcks(async (values) => {
       const gone = await this.#run('delivered', values)
-      await this.queues?.keys.acked(gone)
+      await this.queues.keys.acked(gone)
       return gone
     }, connection.timeoutMs)
     const { timeoutMs } = connection
     this.#deaths = new RowBatcher(async (values) => {
       const gone = await this.#run('dead', values)
-      await this.queues?.keys.advance(gone)
+      await this.queues.keys.advance(gone)
       return gone
     }, timeoutMs)
     this.#revivals = new RowBatcher((values) => this.#run('revive', values), timeoutMs)
     this.#deadRewrites = new RowBatcher((values) => this.#run('rewriteDead', values), timeoutMs)
-    if (sharedId === null) return
     const queues = new PostgresQueues({
+      ...settings,
       connection,
-      cluster,
-      keySql: keySql(schema, features.hasWorkers),
-      schema,
       acks: this.#acks,
-      features,
-      sharedId,
       vacuum: new PostgresVacuum(connection, schema),
       knownDead: () => this.#stats.dead,
       counted: (counts, bytes) => {
@@ -164,30 +133,19 @@ export class PostgresStore implements MessageStore {
       },
     })
     this.queues = queues
-    this.newest = postgresNewest(connection, { schema, cluster, features })
-    let sql = jobSql(schema, features)
-    if (watch !== null && !features.hasGroupIndex)
-      watch.onFeatures = (found) => {
-        // The store's other parts have been built for these two.
-        const usable = {
-          ...found,
-          hasRecords: features.hasRecords,
-          hasWorkers: features.hasWorkers,
-        }
-        queues.useFeatures(usable)
-        sql = jobSql(schema, usable)
-      }
-    this.#inserts = new WriteBatcher((inserts) => this.#insert(queues, inserts), isBadData)
+    this.newest = postgresNewest(connection, schema, cluster)
+    this.#inserts = new WriteBatcher((inserts) => this.#insert(inserts), isBadData)
     this.#retries = new LockAwareBatcher((retries) => queues.retry(retries), connection.timeoutMs)
     this.#rewrites = new RowBatcher((values) => queues.rewrite(values), timeoutMs)
-    if (!features.hasRecords) return
+    const sql = jobSql(settings)
     const lists = new PostgresKeptLists(connection, schema, cluster)
     this.records = new PostgresRecords(connection, sql, cluster, lists)
     this.shared = new PostgresSharedJobs({
-      ...{ connection, cluster, queues, records: this.records },
-      get sql() {
-        return sql
-      },
+      connection,
+      cluster,
+      queues,
+      records: this.records,
+      sql,
       clientCheck,
       storable: (message) => this.#storable(message),
       limited: (insert) => this.#limited(insert),
@@ -197,7 +155,7 @@ export class PostgresStore implements MessageStore {
   get figures(): StoreStats {
     // Between two counts, a node can remove more messages than it knew of.
     const [pending, dead] = [Math.max(0, this.#stats.pending), Math.max(0, this.#stats.dead)]
-    const problem = this.#connection.problem ?? this.#watch?.problem ?? this.#outdated
+    const problem = this.#connection.problem ?? this.#watch.problem
     return { pending, dead, bytes: this.#stats.bytes, bytesMax: Number.MAX_SAFE_INTEGER, problem }
   }
 
@@ -226,12 +184,12 @@ export class PostgresStore implements MessageStore {
   }
 
   #write(item: Item, bytes: number, transaction?: DatabaseClient): Promise<number | number[]> {
-    if (transaction instanceof BoundTransaction && this.queues !== undefined)
+    if (transaction instanceof BoundTransaction)
       return transaction.batch(this.#insertIn, item, bytes)
     return this.#limited(() =>
-      transaction === undefined && this.#inserts !== undefined
+      transaction === undefined
         ? this.#inserts.add({ item, sinceMs: performance.now() }, bytes)
-        : this.#insertOne(item, transaction && withOptionalRows(transaction)),
+        : this.#insertIn([item], transaction).then(([position]) => position as number | number[]),
     )
   }
 
@@ -243,7 +201,7 @@ export class PostgresStore implements MessageStore {
     items: readonly Item[],
     client: DatabaseClient,
   ): Promise<(number | number[])[]> =>
-    insertItems(this.queues as PostgresQueues, items, { client: withOptionalRows(client) })
+    insertItems(this.queues, items, { client: withOptionalRows(client) })
 
   #storable(message: MessageToStore): MessageToStore {
     const copy = { ...message, payload: Buffer.from(message.payload) }
@@ -264,10 +222,7 @@ export class PostgresStore implements MessageStore {
     }
   }
 
-  async #insert(
-    queues: PostgresQueues,
-    inserts: readonly Insert[],
-  ): Promise<(number | number[])[]> {
+  async #insert(inserts: readonly Insert[]): Promise<(number | number[])[]> {
     const { timeoutMs } = this.#connection
     // The deadline is that of the caller who has waited longest.
     const { sinceMs } = inserts[0] as Insert
@@ -275,7 +230,7 @@ export class PostgresStore implements MessageStore {
     const waitMs = Math.min(timeoutMs, Math.max(insertWaitMinMs, leftMs))
     const items = inserts.map(({ item }) => item)
     try {
-      return await insertItems(queues, items, {
+      return await insertItems(this.queues, items, {
         waitMs,
         isAfterTimeout: sinceMs < this.#insertFailedMs,
       })
@@ -285,23 +240,9 @@ export class PostgresStore implements MessageStore {
     }
   }
 
-  async #insertOne(item: Item, transaction?: DatabaseClient): Promise<number | number[]> {
-    if (this.queues !== undefined)
-      return (await insertItems(this.queues, [item], { client: transaction }))[0] as
-        | number
-        | number[]
-    // Events require queues.
-    const message = item as MessageToStore
-    const { id, application, envelope, payload, acceptedMs, expiresMs, dueMs, attempts } = message
-    const times = [acceptedMs, expiresMs, dueMs].map(Math.round)
-    const values = [id, application, envelope, payload, ...times, attempts]
-    return Number((await this.#run('append', values, transaction))[0]?.position)
-  }
-
   async due(wanted: Parameters<MessageStore['due']>[0]): Promise<readonly StoredMessage[]> {
     const { limit, bytesMax, pinnedPrefix = '', queue } = wanted
-    if (queue !== undefined && this.queues !== undefined)
-      return await this.queues.claim(queue, wanted)
+    if (queue !== undefined) return await this.queues.claim(queue, wanted)
     const [nowMs, untilMs] = [Math.round(wanted.nowMs), Math.round(wanted.untilMs)]
     const rows = await this.#run('due', [nowMs, pinnedPrefix, nowMs, limit, bytesMax, untilMs])
     if (performance.now() - this.#countedMs > countIntervalMs) this.count().catch(() => undefined)
@@ -312,7 +253,7 @@ export class PostgresStore implements MessageStore {
   settle(position: number, settlement: Settlement): Promise<boolean> {
     const [settled, group] = [this.#settle(position, settlement), settlement.claim?.group]
     if (group === undefined) return settled
-    return settled.finally(() => this.queues?.groups.fill(group.application, group.key))
+    return settled.finally(() => this.queues.groups.fill(group.application, group.key))
   }
 
   async #settle(position: number, settlement: Settlement): Promise<boolean> {
@@ -323,20 +264,10 @@ export class PostgresStore implements MessageStore {
       this.#stats.pending -= Number(isDeleted)
       return isDeleted
     }
-    const match = [id, claim?.attempts ?? null, claim ? Math.round(claim.untilMs) : null]
     const failures = asciiJson(JSON.stringify(settlement.failures))
-    if (settlement.kind === 'postponed') {
-      if (this.#retries !== undefined)
-        return await this.#retries.add({ position, settlement }, failures.length)
-      const values = [
-        Math.round(settlement.dueMs),
-        settlement.attempts,
-        failures,
-        position,
-        ...match,
-      ]
-      return (await this.#run('postponed', values)).length > 0
-    }
+    if (settlement.kind === 'postponed')
+      return await this.#retries.add({ position, settlement }, failures.length)
+    const match = [id, claim?.attempts ?? null, claim ? Math.round(claim.untilMs) : null]
     const { envelope, diedMs, reason, isDiscarded } = settlement
     const state = [claim?.isRunning, claim?.isLost ? 'lost' : null]
     const letter = [envelope, Math.round(diedMs), reason, failures, !isDiscarded]
@@ -350,15 +281,14 @@ export class PostgresStore implements MessageStore {
   async jobs(...[filter, page]: Parameters<PostgresQueues['list']>): Promise<readonly StoredJob[]> {
     const group =
       filter.id === undefined && filter.state !== 'dead' ? filter.hint?.group : undefined
-    const rows =
-      group === undefined ? null : await this.#groupRows?.list({ ...filter, group }, page)
-    return rows?.map(jobOf) ?? (await this.queues?.list(filter, page)) ?? []
+    const rows = group === undefined ? null : await this.#groupRows.list({ ...filter, group }, page)
+    return rows?.map(jobOf) ?? (await this.queues.list(filter, page))
   }
 
   async tallyGroup(
     ...[filter, page]: Parameters<NonNullable<MessageStore['tallyGroup']>>
   ): Promise<readonly GroupTally[] | null> {
-    const rows = await this.#groupRows?.tally(filter, page)
+    const rows = await this.#groupRows.tally(filter, page)
     return rows ? tallyOf(rows) : null
   }
 
@@ -370,7 +300,7 @@ export class PostgresStore implements MessageStore {
     const group = groupOfLetters(query)
     if (group !== undefined && transaction === undefined) {
       const filter = { group, application: query.application, state: 'dead', nowMs: 0 } as const
-      const found = await this.#groupRows?.list(filter, { after, limit })
+      const found = await this.#groupRows.list(filter, { after, limit })
       if (found) return found.map(deadLetterOf)
     }
     const values = [...filterValues(query), after, limit, ...postgresHintValues(query.hint)]
@@ -397,7 +327,7 @@ export class PostgresStore implements MessageStore {
     const { position, id, envelope, priority, groupLimit } = job
     const values = [id, envelope, priority, groupLimit?.key, groupLimit?.max]
     const rewrites = job.isDead ? this.#deadRewrites : this.#rewrites
-    return (await rewrites?.change(position, values, envelope.length)) === true
+    return await rewrites.change(position, values, envelope.length)
   }
 
   async purge(query: DeadLetterFilter): Promise<number> {
@@ -451,12 +381,7 @@ export class PostgresStore implements MessageStore {
   }
 
   maintain(): void {
-    this.#watch?.tick()
-  }
-
-  reportMissingRecords(message: string): void {
-    const details = { needsMigration: true }
-    this.#outdated ??= new NodosumError('ERR_NODOSUM_STORE_FAILED', message, { details })
+    this.#watch.tick()
   }
 
   async backUp(): Promise<void> {
@@ -468,10 +393,10 @@ export class PostgresStore implements MessageStore {
   async close(): Promise<void> {
     const acked = this.#acks
       .flush()
-      .then(() => this.queues?.keys.recheck())
-      .then(() => this.queues?.groups.flushed)
+      .then(() => this.queues.keys.recheck())
+      .then(() => this.queues.groups.flushed)
     const changes = [this.#deaths, this.#revivals, this.#deadRewrites, this.#rewrites]
-    const flushed = [this.#inserts, this.#retries, ...changes].map((batcher) => batcher?.flushed)
+    const flushed = [this.#inserts, this.#retries, ...changes].map((batcher) => batcher.flushed)
     await this.#connection.close(Promise.all([acked, ...flushed]))
   }
 
@@ -480,13 +405,9 @@ export class PostgresStore implements MessageStore {
     values: readonly unknown[],
     client?: DatabaseClient,
   ): Promise<readonly SqlRow[]> {
-    const endsLease = /^(delivered|postponed|dead$)/.test(name)
+    const endsLease = name === 'delivered' || name === 'dead'
     const waitMs = endsLease ? patientWaitFactor * this.#connection.timeoutMs : undefined
-    return this.#connection.run(this.#sql[name], values, {
-      client,
-      waitMs,
-      isPrepared: name === 'delivered' || name === 'dead',
-    })
+    return this.#connection.run(this.#sql[name], values, { client, waitMs, isPrepared: endsLease })
   }
 
   async prune(): Promise<void> {

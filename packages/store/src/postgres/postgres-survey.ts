@@ -1,8 +1,8 @@
 /** Finds out what a database holds, for a tool that has only its URL. Nothing here writes. */
 import type { DatabaseClient } from '@nodosum/kernel'
+import { hasJobTablesSql } from './name-conflicts.ts'
 import { PostgresConnection } from './postgres-connection.ts'
 import { schedulePrefix } from './postgres-lock-sql.ts'
-import { hasJobTablesSql } from './postgres-migrations.ts'
 import { tables } from './postgres-schema.ts'
 
 const timeoutMs = 15_000
@@ -33,7 +33,10 @@ export class PostgresSurvey {
     // A row with port 0 is that of a node with `join.alone`, and outlives a killed one.
     queries.push(`SELECT cluster COLLATE "C" FROM ${at}.nodes WHERE port <> 0`)
     // The schema of an earlier release lacks these two tables, and an app may have others with their names.
-    if ((await this.#names(`SELECT 1 WHERE ${hasJobTablesSql}`, at)).length > 0)
+    if (
+      (await this.#names(`SELECT 1 WHERE ${hasJobTablesSql('to_regnamespace($1::text)')}`, at))
+        .length > 0
+    )
       queries.push(
         `SELECT cluster FROM ${at}.schedules`,
         `SELECT substr(id, 8) FROM ${at}.job_records WHERE id LIKE 'paused %'`,

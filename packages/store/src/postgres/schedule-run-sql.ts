@@ -3,7 +3,7 @@
  * transaction may keep it locked, and no tick must wait for that.
  */
 import { jobStateSql } from '../job-state.ts'
-import { insertRows, type SchemaFeatures } from './postgres-sql.ts'
+import { insertRows, type SqlSettings } from './postgres-sql.ts'
 
 /** Every record has an expiry. That of a schedule's run is a year or two after its next tick. */
 const yearMs = 31_622_400_000
@@ -29,9 +29,9 @@ export function recordCancelledRuns(schema: string, ends: string): string {
 }
 
 export function scheduleRunSql(
-  schema: string,
-  features: SchemaFeatures,
+  settings: SqlSettings,
 ): Record<'startRun' | 'endRuns' | 'lastRuns', string> {
+  const { schema } = settings
   const record = (name: string): string =>
     `LATERAL (SELECT value::jsonb FROM ${schema}.job_records
       WHERE id = ${runRecordId('key')} AND name = '${name}' LIMIT 1)`
@@ -40,7 +40,7 @@ export function scheduleRunSql(
     // A paused schedule has no next tick, from which the record's expiry could count.
     startRun: `WITH due AS MATERIALIZED (SELECT $3::text::jsonb->0 AS r, key, timing, tick_ms FROM ${schema}.schedules
         WHERE cluster = $1 AND key = $4 FOR KEY SHARE),
-      added AS (${insertRows(schema, features)} FROM due)
+      added AS (${insertRows(settings)} FROM due)
       ${recordRuns(schema, 'r->5', 'greatest(tick_ms, (r->5)::bigint)')} RETURNING id`,
     // A locked record is being replaced by a later run, or deleted.
     endRuns: `${insertInto(schema)} SELECT id, name,

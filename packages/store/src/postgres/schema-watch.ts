@@ -1,8 +1,7 @@
 import { type DatabaseClient, type Logger, NodosumError } from '@nodosum/kernel'
 import { finishMigrations } from './late-migrations.ts'
 import type { PostgresConnection } from './postgres-connection.ts'
-import { migrationWarning, readFeatures, readStoreId, type StoreId } from './postgres-migrations.ts'
-import type { SchemaFeatures } from './postgres-sql.ts'
+import { readStoreId, type StoreId } from './postgres-migrations.ts'
 
 const intervalMs = 10_000
 const retryMaxMs = 3_600_000
@@ -23,8 +22,6 @@ interface WatchedSchema {
 /** Repairs what administration has done to the tables of a running node, and reports what it cannot repair. */
 export class SchemaWatch {
   problem: NodosumError | null = null
-  /** Called with each check until migrations 9 and 10 are complete, whose indexes another node may still be building. */
-  onFeatures: ((features: SchemaFeatures) => void) | null = null
   readonly #watched: WatchedSchema
   #checkAtMs = performance.now() + intervalMs
   #migrateAtMs: number
@@ -50,10 +47,6 @@ export class SchemaWatch {
       if (problem !== null && this.problem === null)
         logger?.warn({ event: 'store.tables_changed' }, problem.message)
       this.problem = problem
-      if (this.onFeatures === null) return
-      const features = await readFeatures(connection, schema)
-      this.onFeatures(features)
-      if (features.hasGroupIndex) this.onFeatures = null
     } finally {
       this.#checkAtMs = performance.now() + intervalMs
     }
@@ -85,11 +78,11 @@ export class SchemaWatch {
     try {
       if (!(await finishMigrations(client, connection, schema)))
         this.#migrateAtMs = performance.now() + intervalMs
-      else if (this.onFeatures !== null) this.#checkAtMs = 0
     } catch (cause) {
       const error = cause as NodosumError
       if (error.code === 'ERR_NODOSUM_SHUT_DOWN') return
-      logger?.warn({ event: 'store.migration_missing' }, migrationWarning(schema, error.message))
+      const message = `cannot finish the migrations of the schema ${schema} (${error.message}): run postgres/schema.sql as its owner`
+      logger?.warn({ event: 'store.migration_missing' }, message)
       if (error.class !== 'permanent') this.#migrateAtMs = performance.now() + this.#retryMs
       this.#retryMs = Math.min(retryMaxMs, 2 * this.#retryMs)
     }
