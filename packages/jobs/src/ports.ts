@@ -7,13 +7,13 @@ import type {
   Scheduler,
   StoredMessage,
 } from '@nodosum/kernel'
-import type { JobFeatures } from '@nodosum/messaging/internal'
 import type { Ending } from './engine/ending.ts'
 import type { Pauses } from './engine/pauses.ts'
 import type { Slot, Workers } from './engine/workers.ts'
 import type { OutboxOptions } from './options.ts'
 import type { EncodedStatus, Progress } from './records/job-status.ts'
 import type { RunHistory } from './records/run-history.ts'
+import type { JobFeatures } from './records/stored-call.ts'
 import type { CountingNode } from './stats/store-counter.ts'
 import type { JobStore } from './store/job-store.ts'
 

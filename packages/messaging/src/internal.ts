@@ -2,15 +2,15 @@
 
 // For `@nodosum/jobs`, which builds on this package.
 export { Application } from './application/application.ts'
-export { type Emitted, emitCall, emitter } from './application/emit.ts'
+export { captureOutgoing } from './application/checked-payload.ts'
 export { Lane } from './application/lane.ts'
 export { type TransactionBinder, withBoundTransaction } from './base/bind-transaction.ts'
 export { checkJobOptions } from './base/bullmq-options.ts'
+export { checkMethod, checkTarget, typedSendOptions } from './base/call-checks.ts'
 export type { SendOptions } from './base/call-options.ts'
-export { copiedTarget, copyOf } from './base/copied-options.ts'
+export { copiedOptions, copiedTarget, copyOf } from './base/copied-options.ts'
 export { declaredPaths } from './base/declared-path.ts'
 export { stackLengthMax } from './base/error-stack.ts'
-export type { EventBatch } from './base/event-batch.ts'
 export {
   errorOf,
   invalid,
@@ -47,31 +47,15 @@ export {
   transactionOptions,
 } from './base/job-options.ts'
 export { membersOf } from './base/members-of.ts'
+export { isPinnedId } from './base/message-id.ts'
 export type { NodeContext } from './base/node-context.ts'
-export type { Enqueuer } from './base/outbox-port.ts'
 export { failingHandlerTitle, stuckJobsTitle } from './base/problem-titles.ts'
 export { isTooLarge, sizeLimitOf, tooLarge } from './base/size-limit.ts'
 export { type Schema, validate } from './base/standard-schema.ts'
-export {
-  deliveryMsMax,
-  isPinnedId,
-  type JobFeatures,
-  type JobTicket,
-  type OwnIdTerms,
-  type StoredCall,
-} from './base/stored-call.ts'
 export type { GivenKey, JobKey, KeyedWork, OnMocked, ScopedKey } from './base/stored-keys.ts'
 export { groupOf, isRule, keyOf, otherGroup, type Target, targetWithKey } from './base/target.ts'
-export { ownOptionsOf, withGuarantee } from './contracts/declared-guarantee.ts'
-export {
-  type EnqueueCalls,
-  type Enqueued,
-  type EnqueueOptions,
-  enqueuedOf,
-  parseEnqueue,
-  ticketOf,
-} from './contracts/enqueue-call.ts'
-export { enqueueMany, enqueueManyCall, type PreparedJob } from './contracts/enqueue-many.ts'
+export type { DurableMessage } from './contracts/enqueue-call.ts'
+export { isEvent } from './contracts/event.ts'
 export type { MessageHandler } from './contracts/handler.ts'
 export {
   callHandler,
@@ -86,6 +70,7 @@ export {
   validateOutput,
 } from './contracts/implement.ts'
 export type { JobAttempt, JobContext } from './contracts/job-context.ts'
+export { attemptsOption, isJob, withAttempts } from './contracts/job-definition.ts'
 export type { JobMethod, MessageMethod } from './contracts/method.ts'
 export { isContract, Subscribers } from './contracts/subscribers.ts'
 export type { Environment } from './environment/environment.ts'
@@ -104,6 +89,7 @@ export {
   MessageRunner,
   type RunningMessage,
 } from './receive/message-runner.ts'
+export { tracedFailure, withTrace } from './receive/tracing.ts'
 export { ClusterDirectory } from './routing/cluster-directory.ts'
 export { findNearest } from './routing/nearest.ts'
 export { ownerInGroup, shareOf } from './routing/rendezvous.ts'
@@ -111,7 +97,7 @@ export { stateChannelOf } from './routing/state-channel.ts'
 export { canaryDraw, chooseByRule } from './send/choose-node.ts'
 export type { Fields } from './send/keyed-sends.ts'
 export { MessageRouter } from './send/message-router.ts'
-export type { SendSettings } from './send/peer-lane.ts'
+export { deliveryMsMax, type SendSettings } from './send/peer-lane.ts'
 export { drainDeadlineMsDefault } from './service/drain-run.ts'
 export { followMembers } from './service/follow-members.ts'
 export { messagingHealth } from './service/health.ts'

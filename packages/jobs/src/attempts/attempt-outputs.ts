@@ -1,20 +1,19 @@
 import type { NodeId, Scheduler } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 import type { JobTerms } from '@nodosum/kernel/internal'
-import { PermanentError } from '@nodosum/messaging/internal'
+import { type JobMethod, PermanentError, type Schema } from '@nodosum/messaging'
+import { validateOutput } from '@nodosum/messaging/internal'
 import { encodeResult, resultCodecOf } from '../records/job-results.ts'
 import { encodeValue, progressBytesMax } from '../records/job-values.ts'
 import { JobReporter } from '../waiters/job-reporter.ts'
 import type { RecentResults } from '../waiters/recent-results.ts'
 import type { JobChannel } from '../workers/job-channel.ts'
-import type { CheckValue, JobMethod } from './ports.ts'
 
 export interface OutputDependencies {
   readonly scheduler: Scheduler
   readonly codec: PayloadCodec
   readonly channel: JobChannel
   readonly results: RecentResults
-  readonly checkValue: CheckValue
 }
 
 interface Reporting {
@@ -51,14 +50,14 @@ export class AttemptOutputs {
 
   /** @throws `PAYLOAD_INVALID`, `MESSAGE_TOO_LARGE` */
   reportProgress(value: unknown): void {
-    const { codec, checkValue } = this.#dependencies
+    const { codec } = this.#dependencies
     const encode = (given: unknown): string =>
       encodeValue(codec, given, 'progress', progressBytesMax)
     const report = (text: string): void => {
       this.progress = text
       if (!this.#attempt.isAborted) this.#reporter?.progress(text)
     }
-    const checked = checkValue(this.#method, 'progress', value, codec)
+    const checked = this.#checked('progress', value, codec)
     const text = checked instanceof Promise ? checked.then(encode) : encode(checked)
     if (typeof text === 'string' && this.#validating === null) return report(text)
     this.#validating = Promise.all([text, this.#validating]).then(([later]) => report(later))
@@ -68,12 +67,12 @@ export class AttemptOutputs {
 
   /** @throws `PermanentError` if the result, or a progress before it, is invalid */
   async keepResult(value: unknown): Promise<void> {
-    const { codec, results, checkValue } = this.#dependencies
+    const { codec, results } = this.#dependencies
     const { id, application, method } = this.#attempt
     try {
       await this.#validating
       if (this.#method.result === undefined) return
-      const checked = checkValue(this.#method, 'result', value, resultCodecOf(codec))
+      const checked = this.#checked('result', value, resultCodecOf(codec))
       this.result = encodeResult(codec, checked instanceof Promise ? await checked : checked)
       results.add(id, { application, method, result: this.result })
     } catch (cause) {
@@ -85,5 +84,9 @@ export class AttemptOutputs {
   /** Resolves when the holder has the last progress and the result. */
   async finish(): Promise<void> {
     await this.#reporter?.finish(this.result)
+  }
+
+  #checked(part: 'progress' | 'result', value: unknown, codec: PayloadCodec): unknown {
+    return validateOutput(this.#method[part] as Schema, value, part, this.#method, codec)
   }
 }

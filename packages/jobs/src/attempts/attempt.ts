@@ -10,12 +10,14 @@
  *
  * The first call of `end` decides. JavaScript cannot stop a handler, so one may still be running in `ended`.
  */
+
 import { once } from 'node:events'
 import type { TimerHandle } from '@nodosum/kernel'
 import type { JobTerms } from '@nodosum/kernel/internal'
 import { hashText, isThenable, keepMarks, quoting, within } from '@nodosum/kernel/internal'
 import { attemptAbortReason, inRootContext } from '@nodosum/kernel/node/internal'
 import { described } from '@nodosum/kernel/options/internal'
+import type { JobMethod } from '@nodosum/messaging'
 import { RetryAfterError } from '@nodosum/messaging/internal'
 import {
   done,
@@ -30,8 +32,9 @@ import type { JobStore } from '../store/job-store.ts'
 import { type AbortCause, abortCauseError, timeoutMessage } from './abort-causes.ts'
 import { AttemptOutputs, type OutputDependencies } from './attempt-outputs.ts'
 import { DrainNotice } from './drain-notice.ts'
+import { interruptionError } from './job-frames.ts'
 import { JobSteps } from './job-steps.ts'
-import type { Holder, JobFrames, JobMethod } from './ports.ts'
+import type { Holder } from './ports.ts'
 import type { WorkerDrain } from './worker-drain.ts'
 
 const yearMs = 31_536_000_000
@@ -66,7 +69,6 @@ export interface Work {
 
 export interface AttemptDependencies extends OutputDependencies {
   readonly drain: WorkerDrain
-  readonly frames: Pick<JobFrames, 'interruption'>
   store(): JobStore | null
   /** Called once, as the attempt ends. */
   onEnded(attempt: Attempt, ending: Ending<unknown>): void
@@ -158,7 +160,7 @@ export class Attempt implements ArrivedJob {
 
   /** Ends the attempt of a job that has been deleted. */
   stop(): void {
-    this.#end(endingAfter(this.#dependencies.frames.interruption({ kind: 'stopped' })))
+    this.#end(endingAfter(interruptionError({ kind: 'stopped' })))
     this.abort('stopped')
     this.onStop?.()
   }
@@ -292,7 +294,7 @@ export class Attempt implements ArrivedJob {
   }
 
   #returnedError(): Error {
-    return this.#dependencies.frames.interruption({ kind: 'returned', why: 'shutdown' })
+    return interruptionError({ kind: 'returned', why: 'shutdown' })
   }
 
   // The rest serves the handler of a `job()`.
@@ -444,7 +446,7 @@ export class Attempt implements ArrivedJob {
     delayMs = drainDelayMs,
     run = {},
   ): Error {
-    return this.#dependencies.frames.interruption({ kind: 'postponed', why, delayMs, run })
+    return interruptionError({ kind: 'postponed', why, delayMs, run })
   }
 
   /** A job that this node has started as the last resort has no worker to move to. A final attempt runs on. */

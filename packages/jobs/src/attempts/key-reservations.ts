@@ -1,10 +1,19 @@
-import type { NodeId } from '@nodosum/kernel'
+import type { ApplicationId, NodeId } from '@nodosum/kernel'
 import type { TableSizes } from '@nodosum/kernel/internal'
 import { type Group, within } from '@nodosum/kernel/internal'
-import { type JobKey, type KeyedWork, membersOf } from '@nodosum/messaging/internal'
+import {
+  type Environment,
+  type Failure,
+  type JobKey,
+  type KeyedWork,
+  membersOf,
+  ownerInGroup,
+  ReadyFailure,
+} from '@nodosum/messaging/internal'
 import type { JobChannel, KeyRelease } from '../workers/job-channel.ts'
 import type { Host } from '../workers/ports.ts'
-import type { DoneFor, JobFrames, KeyCache, KeyVerdict } from './ports.ts'
+import { interruptionError } from './job-frames.ts'
+import type { DoneFor, KeyVerdict } from './ports.ts'
 import { RunningKeys } from './running-keys.ts'
 
 /** How long a job waits in its slot for the owner of its key, and then in its queue. */
@@ -28,8 +37,8 @@ interface KeyedJob extends JobKey {
 }
 
 interface KeyReservationsDependencies extends Pick<Host, 'self' | 'directory' | 'scheduler'> {
-  readonly keys: KeyCache
-  readonly frames: Pick<JobFrames, 'interruption'>
+  /** This node's memory of idempotency keys, which jobs share with other calls. */
+  readonly keyed: Pick<Environment['keyed'], 'verdictOn' | 'hold'>
   channel(): JobChannel
 }
 
@@ -72,8 +81,9 @@ export class KeyReservations {
     { id, group, ...key }: Omit<KeyedJob, 'isAtOwner'>,
     work: KeyedWork,
   ): Promise<unknown> {
-    const { keys, scheduler, self } = this.#dependencies
-    const owner = keys.ownerOf(key, group)
+    const { directory, scheduler, self } = this.#dependencies
+    const workers = directory.candidates(key.application as ApplicationId)
+    const owner = ownerInGroup(key.key, group, workers, directory)
     if (owner === undefined || owner === self) return await work.run()
     if (this.#silent.has(owner)) throw this.#busy()
     const ticket = ++this.#tickets
@@ -102,10 +112,10 @@ export class KeyReservations {
     if (verdict === 'done') return await work.repeat(undefined)
     if (isDoneFor(verdict)) {
       return await work.repeat(verdict.doneFor, () => {
-        if (verdict.failure !== undefined) throw keys.errorOf(verdict.failure)
+        if (verdict.failure !== undefined) throw new ReadyFailure(verdict.failure as Failure)
       })
     }
-    if (verdict !== 'granted') throw keys.errorOf(verdict)
+    if (verdict !== 'granted') throw new ReadyFailure(verdict as Failure)
     try {
       await work.run()
     } catch (error) {
@@ -116,13 +126,13 @@ export class KeyReservations {
   }
 
   reserve({ id, ticket, ...key }: ReserveRequest, worker: NodeId): KeyVerdict {
-    const { directory, keys } = this.#dependencies
+    const { directory, keyed } = this.#dependencies
     // Only a worker may use up the keys of an application.
     if (!membersOf(directory, key.application).includes(worker)) return 'busy'
     this.supersede(id)
     if (this.#granted.size >= grantedMax) return 'busy'
-    const verdict = keys.verdictOn(key)
-    if (verdict === 'granted') this.#granted.set(id, { worker, ticket, end: keys.hold(key) })
+    const verdict = keyed.verdictOn(key)
+    if (verdict === 'granted') this.#granted.set(id, { worker, ticket, end: keyed.hold(key) })
     return verdict
   }
 
@@ -146,8 +156,7 @@ export class KeyReservations {
   }
 
   #busy(): Error {
-    const { frames } = this.#dependencies
-    return frames.interruption({ kind: 'postponed', why: 'key-busy', delayMs: waitMs })
+    return interruptionError({ kind: 'postponed', why: 'key-busy', delayMs: waitMs })
   }
 
   #end(id: string, isDone: boolean | null, caller?: string): void {

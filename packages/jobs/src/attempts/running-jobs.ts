@@ -4,7 +4,8 @@ import { done, type Ending } from '../engine/ending.ts'
 import type { JobInProgress } from '../stats/stuck-jobs.ts'
 import type { Directory } from '../workers/ports.ts'
 import { type ArrivedJob, Attempt, type AttemptDependencies, type Work } from './attempt.ts'
-import type { Holder, JobFrames } from './ports.ts'
+import { copiedFailure, refusalError } from './job-frames.ts'
+import type { Holder } from './ports.ts'
 import { SucceededJobs } from './succeeded-jobs.ts'
 
 /** Failed attempts that are remembered, in case their sender has missed the outcome. */
@@ -29,7 +30,6 @@ type JobNames = Pick<ArrivedJob, 'id' | 'application' | 'method'>
 
 export interface RunningJobsDependencies extends Omit<AttemptDependencies, 'onEnded'> {
   readonly directory: Pick<Directory, 'self' | 'isPresent' | 'isCutOff'>
-  readonly frames: Pick<JobFrames, 'interruption' | 'copyOf' | 'refusal'>
   sessionOf(peer: NodeId): Holder | null
   isLosingLeases(): boolean
   /** Counts an attempt toward the limits of its application, and returns the function that ends this. */
@@ -157,17 +157,17 @@ export class RunningJobs {
 
   /** Makes a node the holder of a job, and settles with the job's outcome. */
   async attach(id: string, holder: NodeId): Promise<void> {
-    const { frames, sessionOf } = this.#dependencies
+    const { sessionOf } = this.#dependencies
     const attempt = this.#running.get(id)?.attempt
     if (attempt !== undefined) {
       attempt.holder = sessionOf(holder) ?? attempt.holder
       const ending = await attempt.ending
       // The handler's own lane has already logged the error.
-      if (ending.kind !== 'done') throw frames.copyOf(ending.error)
+      if (ending.kind !== 'done') throw copiedFailure(ending.error)
     } else if (!this.#succeeded.has(id))
       throw (
         this.#failures.get(id)?.error ??
-        frames.refusal('ERR_NODOSUM_DELIVERY_UNKNOWN', 'the job is no longer running here')
+        refusalError('ERR_NODOSUM_DELIVERY_UNKNOWN', 'the job is no longer running here')
       )
   }
 
@@ -202,7 +202,7 @@ export class RunningJobs {
   }
 
   #ended(attempt: Attempt, ending: Ending<unknown>): void {
-    const { scheduler, frames } = this.#dependencies
+    const { scheduler } = this.#dependencies
     const { id, application, method, number, terms } = attempt
     if (ending.kind === 'done') this.#succeeded.add(id)
     if (terms === null) return void this.#pushed.delete(id)
@@ -212,7 +212,7 @@ export class RunningJobs {
       this.#succeededMs.set(application, methods.set(method, scheduler.nowMs()))
       // The next claimant of a returned job must not find an attempt to attach to.
     } else if (ending.kind !== 'returned' || ending.why !== 'shutdown')
-      this.#failures.setNewest(id, { number, error: frames.copyOf(ending.error) })
+      this.#failures.setNewest(id, { number, error: copiedFailure(ending.error) })
   }
 
   #isStopped({ id, application, method }: JobNames): boolean {

@@ -4,7 +4,6 @@ import {
   type HealthProblem,
   type JobReport,
   type MessageStore,
-  type MessageToStore,
   newBootId,
   type QueueName,
   type SqlClient,
@@ -12,32 +11,22 @@ import {
   type StoredMessage,
 } from '@nodosum/kernel'
 import { hashText, neverExpiresInMs, type TableSizes, within } from '@nodosum/kernel/internal'
-import {
-  type EventBatch,
-  type GivenKey,
-  type OnMocked,
-  type OwnIdTerms,
-  withBoundTransaction,
-} from '@nodosum/messaging/internal'
+import type { Enqueued } from '@nodosum/messaging'
+import { type GivenKey, type OnMocked, withBoundTransaction } from '@nodosum/messaging/internal'
+import { type JobWriter, type NewJob, storeJobs } from '../enqueue/store-jobs.ts'
 import type { DeadLetterSummary, Envelope, OutboxDependencies } from '../ports.ts'
-import { groupLimitOf } from '../records/group-limit.ts'
 import type { QueueOfLetter } from '../records/revive-letters.ts'
 import type { StoredSnapshot } from '../stats/snapshot.ts'
 import { StoreCounter } from '../stats/store-counter.ts'
 import { completeStore } from '../store/complete-store.ts'
-import {
-  checkPlacement,
-  checkTransaction,
-  noTransactionsError,
-  requireEvents,
-  requireGroupLimits,
-} from '../store/features.ts'
+import { noTransactionsError } from '../store/features.ts'
 import type { JobStore } from '../store/job-store.ts'
 import type { Claim } from './claim-queue.ts'
 import { Cleaner } from './cleaner.ts'
 import { Completer } from './completer.ts'
 import { DeadLetters } from './dead-letters.ts'
 import { Executor } from './executor.ts'
+import { expectRow } from './expected-rows.ts'
 import type { HandoffMessage } from './handoff.ts'
 import { HandoffTurns } from './handoff-turns.ts'
 import { IdempotencyKeys } from './idempotency-keys.ts'
@@ -46,13 +35,11 @@ import { type Give, handoffClaim, LeavingBacklog } from './leaving-backlog.ts'
 import { moveMessages } from './move-messages.ts'
 import { OutboxMonitor } from './outbox-monitor.ts'
 import { OutboxState } from './outbox-state.ts'
-import { appendWithOwnId, withOwnId } from './own-ids.ts'
 import { PoisonJobs } from './poison-jobs.ts'
 import { Poller } from './poller.ts'
 import { Recorder } from './recorder.ts'
 import { markInDoubt } from './retry-policy.ts'
 import { Ticker } from './ticker.ts'
-import { afterTransaction } from './transaction-end.ts'
 import { localWorkers, type NewJobs, type Workers } from './workers.ts'
 
 /** How long `close` waits for a shared store. What stays claimed is recovered when its lease ends. */
@@ -73,18 +60,10 @@ export interface NewMessage<Call> {
   readonly expiresInMs?: number | undefined
   /** Stores the message only if this transaction commits. Requires the PostgreSQL store. */
   readonly transaction?: DatabaseClient | undefined
-  /** A delayed job takes its ordering key only when it is due, so that it holds up no other until then. */
-  readonly isOrderedWhenDue?: boolean | undefined
   /** See `MessageToStore.isReplacement`. */
   readonly isReplacement?: boolean | undefined
   /** In a shared store, restricts the message's delivery and its idempotency key to this node. */
   readonly isPinned?: boolean | undefined
-  /** The caller is waiting for the outcome, so this node delivers the message even if the store is shared. */
-  readonly isAwaited?: boolean | undefined
-  /** Required if the envelope has the caller's own id. @internal */
-  readonly ownId?: OwnIdTerms | undefined
-  /** Set on the jobs of an event, which are stored all or none. @internal */
-  readonly batch?: EventBatch | undefined
 }
 
 type OutboxParts<Call, Letter extends DeadLetterSummary> = Omit<
@@ -99,6 +78,8 @@ export class Outbox<
 > {
   readonly deadLetters: DeadLetters<Letter>
   readonly keys: IdempotencyKeys
+  /** @internal */
+  readonly writer: JobWriter<Call>
   /** @internal */
   readonly recorder: Recorder
   /** @internal */
@@ -164,7 +145,16 @@ export class Outbox<
       executor: this.#executor,
       turns: this.turns,
     })
-    const ticker = new Ticker<Call>({ ...engine, newId: () => this.#newId() })
+    this.writer = {
+      store,
+      nowMs,
+      newId: () => this.#newId(),
+      formatEnvelope: dependencies.formatEnvelope ?? JSON.stringify,
+      routeOf: (id, application, call) =>
+        this.#completer.routeOf({ id, application, failures: [] }, call, 0),
+      engine: { expect: (row, job, transaction) => expectRow(engine, row, job, transaction) },
+    }
+    const ticker = new Ticker<Call>({ ...engine, writer: this.writer })
     poller.onPolled = (nextTickMs) => {
       ticker.polled(nextTickMs)
       this.monitor.polled()
@@ -192,93 +182,31 @@ export class Outbox<
    *
    * @throws `STORE_FULL`, `STORE_FAILED`, `LIMIT_PENDING`; `CONFIG_INVALID` if the store has no transactions
    */
-  enqueue(message: NewMessage<Call>): Promise<string> {
-    return withBoundTransaction(this.#dependencies.store, message, (bound) => this.#enqueue(bound))
+  async enqueue({ transaction, isPinned, ...message }: NewMessage<Call>): Promise<string> {
+    const { deliveriesMax, expiresInMs = neverExpiresInMs } = this.#dependencies.options
+    const pin = isPinned === true && this.isShared ? this.#pinnedPrefix : ''
+    const job = {
+      ...message,
+      id: message.id ?? pin + this.#newId(),
+      call: {
+        ...message.call,
+        deliveriesMax: message.call?.deliveriesMax ?? deliveriesMax,
+      } as Call,
+      expiresInMs: message.expiresInMs ?? expiresInMs,
+    }
+    return ((await this.store([job], transaction))[0] as Enqueued).messageId
   }
 
-  async #enqueue(message: NewMessage<Call>): Promise<string> {
-    const { store, options, formatEnvelope = JSON.stringify } = this.#dependencies
-    const { application, payload, ownId, transaction, batch } = message
-    const expiresInMs = message.expiresInMs ?? options.expiresInMs ?? neverExpiresInMs
-    checkTransaction(store, transaction, 'send(…, { transaction })')
-    const given =
-      message.call?.deliveriesMax === undefined
-        ? ({ ...message.call, deliveriesMax: options.deliveriesMax } as Call)
-        : message.call
-    checkPlacement(store, given.priority ?? 0, given.orderingKey)
-    const groupLimit = groupLimitOf(given)
-    if (groupLimit) requireGroupLimits(store)
-    if (batch) requireEvents(store)
-    const { isShared } = this.#lease
-    const pin = message.isPinned === true && isShared ? this.#pinnedPrefix : ''
-    const named = { id: message.id ?? pin + this.#newId(), call: given }
-    let { id, call } = ownId === undefined ? named : withOwnId(application, named.id, given)
-    const { priority = 0, orderingKey, notBeforeMs = 0 } = call
-    const nowMs = this.#nowMs()
-    const fromMs = Math.max(nowMs, notBeforeMs)
-    const route = this.#completer.routeOf({ id, application, failures: [] }, call, 0)
-    const claimer = this.#poller.claimer(application)
-    const isFragile = call.deliveriesMax === 1 || call.crashesMax === 0
-    if (isFragile) claimer.forbidPrefetch(route)
-    const isReady = fromMs === nowMs && transaction === undefined
-    const isUrgent = isShared && message.isAwaited === true
-    const isFree = orderingKey === undefined && groupLimit === undefined
-    const mayStart = isReady && isFree && (this.#poller.hasPolled || isUrgent)
-    const claim = mayStart ? claimer.tryClaimNew(route, payload.length, isUrgent) : null
-    // A sender that exits right after the call must not cost a job its only attempt.
-    const mayOffer = mayStart && claim === null && !isFragile && store.queues.takesClaimOffers
-    const offer = mayOffer && !batch ? claimer.offerClaim(route, payload) : undefined
-    const dueMs = fromMs === nowMs ? 0 : fromMs
-    const stored = {
-      id,
-      application,
-      envelope: formatEnvelope(call),
-      payload,
-      acceptedMs: nowMs,
-      expiresMs: fromMs + expiresInMs,
-      dueMs: claim === null ? dueMs : this.#lease.untilMs(nowMs),
-      attempts: claim === null ? 0 : 1,
-      isReplacement: message.isReplacement,
-      placement:
-        message.isOrderedWhenDue && dueMs > 0
-          ? { route: 'unrouted', priority, isRunning: false }
-          : { route, priority, orderingKey, groupLimit, isRunning: claim !== null },
-      failures: [],
-      position: 0,
-    }
-    // A local store runs statements in order, so the job can be claimed before its write has finished.
-    const isCounted = isReady && !isShared
-    if (isCounted && claim === null) claimer.wake(route, 1, { priority })
-    const { shortClaims } = claimer
-    try {
-      if (ownId !== undefined) id = await appendWithOwnId(store, stored, ownId, transaction)
-      else if (batch) stored.position = await this.#appendInBatch(batch, stored, transaction)
-      else {
-        const offered = offer ? { ...stored, claimOffer: offer } : stored
-        stored.position = await store.append(offered, transaction as SqlClient | undefined)
-      }
-    } catch (error) {
-      this.#state.recordError(error)
-      if (claim !== null) claimer.stored(stored, claim, false)
-      offer?.end(stored)
-      throw error
-    }
-    if (ownId?.status !== 'kept') this.#state.counters.accepted += 1
-    this.#state.writeSucceeded()
-    if (claim !== null) claimer.stored(stored, claim, true)
-    else if (!offer?.end(stored) && (!isCounted || claimer.shortClaims !== shortClaims)) {
-      const placed = (isUncommitted = false): void =>
-        this.#poller.placed({ application, route }, dueMs, priority, isUncommitted)
-      if (transaction === undefined) placed()
-      else if (!afterTransaction(transaction, () => this.#state.isClosed || placed())) placed(true)
-    }
-    this.#poller.pollWithin()
-    return id
+  /** @internal */
+  store(jobs: readonly NewJob<Call>[], transaction?: DatabaseClient): Promise<Enqueued[]> {
+    return withBoundTransaction(this.writer.store, { transaction }, (bound) =>
+      storeJobs(this.writer, jobs, bound),
+    )
   }
 
-  #appendInBatch(batch: EventBatch, job: MessageToStore, transaction: unknown): Promise<number> {
-    const { store } = this.#dependencies
-    return batch.add(job, (all) => store.appendAll(all, transaction as SqlClient | undefined))
+  /** Whether other nodes claim from the same store. @internal */
+  get isShared(): boolean {
+    return this.#lease.isShared
   }
 
   #newId(): string {

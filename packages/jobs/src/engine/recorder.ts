@@ -1,5 +1,4 @@
 import { isNodosumError, type StoredMessage, type TimerHandle } from '@nodosum/kernel'
-import type { JobFeatures } from '@nodosum/messaging/internal'
 import type { Envelope, OutboxDependencies } from '../ports.ts'
 import {
   type EncodedStatus,
@@ -9,6 +8,7 @@ import {
   recordGraceMs,
 } from '../records/job-status.ts'
 import { outcomeRecord } from '../records/kept-job.ts'
+import type { JobFeatures } from '../records/stored-call.ts'
 import type { OutboxState } from './outbox-state.ts'
 import type { Workers } from './workers.ts'
 

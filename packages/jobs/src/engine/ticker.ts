@@ -1,12 +1,9 @@
 import { NodosumError } from '@nodosum/kernel'
 import type { ScheduleRow, ScheduleTick } from '@nodosum/kernel/internal'
+import { jobOfTick } from '../enqueue/job-template.ts'
+import { type JobRow, type JobWriter, type NewJob, storeJobs } from '../enqueue/store-jobs.ts'
 import type { Envelope, OutboxDependencies } from '../ports.ts'
-import {
-  type JobTemplate,
-  jobFromTemplate,
-  namesOf,
-  withSchedule,
-} from '../records/stored-schedule.ts'
+import { type JobTemplate, namesOf } from '../records/stored-schedule.ts'
 import { lastTick, ticksOf } from '../schedules/timing.ts'
 import type { Completer, CompleterDependencies } from './completer.ts'
 
@@ -19,11 +16,13 @@ const task = 'run the stored schedules'
 
 type Times = { readonly plannedMs: number; readonly nextMs: number }
 
+type Tick<Call extends Envelope> = Omit<ScheduleTick, 'job'> & { readonly job: NewJob<Call> }
+
 interface TickerDependencies<Call extends Envelope>
-  extends Pick<OutboxDependencies, 'store' | 'onlyEnqueues' | 'formatEnvelope'>,
+  extends Pick<OutboxDependencies, 'store' | 'onlyEnqueues'>,
     Pick<CompleterDependencies<Call>, 'state' | 'poller' | 'nowMs'> {
   readonly completer: Completer<Call>
-  newId(): string
+  readonly writer: JobWriter<Call>
 }
 
 /** Turns the due ticks of stored schedules into jobs. Every node does so, because the store lets only one win. */
@@ -48,7 +47,7 @@ export class Ticker<Call extends Envelope> {
   }
 
   async #run(): Promise<void> {
-    const { store, state, poller, nowMs } = this.#dependencies
+    const { store, state, poller, nowMs, writer } = this.#dependencies
     // Many schedules have the same timing, and finding a cron tick costs more than storing its job.
     const known = new Map<string, Times>()
     this.#isRunning = true
@@ -59,10 +58,19 @@ export class Ticker<Call extends Envelope> {
         if (rows.length === 0) break
         if (known.size > batchSize) known.clear()
         const ticks = rows.flatMap((row) => this.#tickOf(row, known))
-        await store.shared.fire(ticks)
-        state.writeSucceeded()
-        for (const { application, placement } of ticks.map(({ job }) => job))
-          poller.placed({ application, route: placement?.route ?? '' }, 0, placement?.priority)
+        const write = async (jobs: readonly JobRow[]): Promise<void> => {
+          await store.shared.fire(
+            ticks.map((tick, index) => ({ ...tick, job: jobs[index] as JobRow })),
+          )
+          state.writeSucceeded()
+          for (const { application, placement } of jobs)
+            poller.placed({ application, route: placement.route }, 0, placement.priority)
+        }
+        await storeJobs(
+          writer,
+          ticks.map(({ job }) => job),
+          { write },
+        )
       }
     } catch (error) {
       state.reportError(error)
@@ -71,8 +79,8 @@ export class Ticker<Call extends Envelope> {
     this.#isRunning = false
   }
 
-  #tickOf(schedule: ScheduleRow, known: Map<string, Times>): ScheduleTick | [] {
-    const { state, completer, newId, formatEnvelope = JSON.stringify } = this.#dependencies
+  #tickOf(schedule: ScheduleRow, known: Map<string, Times>): Tick<Call> | [] {
+    const { state, completer } = this.#dependencies
     const nowMs = this.#dependencies.nowMs()
     try {
       const { application, method, id } = namesOf(schedule)
@@ -84,10 +92,10 @@ export class Ticker<Call extends Envelope> {
       const timing = `${schedule.tickMs} ${schedule.timing}`
       const { plannedMs, nextMs } = known.get(timing) ?? timesOf(schedule, nowMs)
       known.set(timing, { plannedMs, nextMs })
-      const call = withSchedule(completer.callOf(template) as Call, { id, plannedMs })
-      const names = { id: newId(), application, failures: [] }
-      const [envelope, route] = [formatEnvelope(call), completer.routeOf(names, call, 0)]
-      const job = jobFromTemplate(template, call, { ...names, envelope, route }, nowMs)
+      const job = jobOfTick(application, template, completer.callOf(template) as Call, {
+        id,
+        plannedMs,
+      })
       return { schedule, nextMs, plannedMs, job }
     } catch (error) {
       this.#failedMs = nowMs

@@ -1,8 +1,9 @@
 import type { FailedDelivery } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
-import type { StoredCall, Target } from '@nodosum/messaging/internal'
+import type { Target } from '@nodosum/messaging/internal'
 import type { DeadLetters as DeadLetterQueue } from '../engine/dead-letters.ts'
 import type { DeadLetterFormat } from '../ports.ts'
+import type { StoredCall } from '../records/stored-call.ts'
 import { parseStoredCall } from './stored-json.ts'
 
 /** A job that could not be delivered. Times are milliseconds since the Unix epoch. */

@@ -2,67 +2,122 @@
 
 import {
   type DatabaseClient,
+  type Logger,
   type MessageStore,
   type NodeId,
   newBootId,
-  type SqlClient,
 } from '@nodosum/kernel'
-import { silentAudit } from '@nodosum/kernel/internal'
-import type { TransactionBinder } from '@nodosum/messaging/internal'
-import { appendWithOwnId, withOwnId } from '../engine/own-ids.ts'
+import { type EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
+import { neverExpiresInMs, parseStreamName, silentAudit } from '@nodosum/kernel/internal'
+import { systemRandom, systemScheduler } from '@nodosum/kernel/node'
+import { type EnqueueCalls, messagingOptions, type SubscribingContract } from '@nodosum/messaging'
+import {
+  isRule,
+  Subscribers,
+  type TransactionBinder,
+  validateOutput,
+} from '@nodosum/messaging/internal'
+import { enqueueCalls, type Producer } from '../enqueue/enqueue-calls.ts'
+import { type JobWriter, storeJobs } from '../enqueue/store-jobs.ts'
+import { invalid } from '../job-errors.ts'
 import type { JobLookups, JobOverview } from '../queries/job-api.ts'
 import { JobLists } from '../queries/job-lists.ts'
 import { jobLookups } from '../queries/job-lookups.ts'
-import type { ParseEnvelope } from '../queries/ports.ts'
 import type { QueryContext } from '../queries/query-context.ts'
 import { answerQuery } from '../queries/query-table.ts'
 import type { FoundStore } from '../queries/store-finder.ts'
-import { groupLimitOf } from '../records/group-limit.ts'
 import { resultBytesMaxOf } from '../records/job-results.ts'
-import { checkTransaction, requireEvents, requireGroupLimits } from '../store/features.ts'
+import type { StoredCall } from '../records/stored-call.ts'
+import type { JobStore } from '../store/job-store.ts'
 import { JobWaiters } from '../waiters/job-waiters.ts'
 import { formatRoute } from '../workers/worker-route.ts'
 import { clientStore } from './client-store.ts'
-import type { JobCall, JobHost, NewJob } from './ports.ts'
+import { formatStoredCall, parseStoredCall } from './stored-json.ts'
+import { checkSize } from './stored-size.ts'
 
-interface ClientJobsDependencies
-  extends Pick<JobHost, 'scheduler' | 'random' | 'logger' | 'codec' | 'schemas'> {
-  readonly sender: { readonly from: NodeId; readonly identity: string }
-  readonly expiresInMs: number
-  readonly binder: TransactionBinder | null
-  readonly parseEnvelope: ParseEnvelope
-  openStore(transaction?: DatabaseClient): Promise<MessageStore>
-}
+/** Access rules match a job client by this name or URI. */
+const sender = { from: 'database-client' as NodeId, identity: 'spiffe://nodosum/database-client' }
 
-export interface ClientJobs {
+/** The default of `layers.streams.messageBytesMax`. A client cannot ask the workers for theirs. */
+const bytesMax = 1_048_576
+
+/** A process that uses jobs through the database, without being a node. It needs no closing. */
+export interface JobClient extends EnqueueCalls {
   readonly jobs: JobLookups & JobOverview
-  /**
-   * Resolves with the message id. It awaits nothing that is ready, so that a job reaches a transaction before the
-   * caller's COMMIT.
-   *
-   * @param hasTarget only a member knows the workers of a target
-   */
-  append(
-    call: string,
-    job: NewJob<JobCall> & { readonly expiresInMs: number },
-    hasTarget: boolean,
-  ): Promise<string>
 }
 
-export function clientJobs(dependencies: ClientJobsDependencies): ClientJobs {
-  const { sender, scheduler, random, logger, codec, schemas, binder } = dependencies
-  const { expiresInMs, parseEnvelope } = dependencies
-  const open = clientStore(dependencies.openStore)
+/** @param openStore gets the client's name. It is called on first use, and again after a failure */
+export function jobClient(
+  openStore: (name: string, transaction?: DatabaseClient) => Promise<MessageStore>,
+  logger: Logger,
+  binder: TransactionBinder | null = null,
+  contracts?: readonly SubscribingContract[],
+): JobClient {
+  const [scheduler, random] = [systemScheduler(), systemRandom()]
+  const options = messagingOptions.defaults()
+  const { payloadDepthMax: depthMax, payloadItemsMax: itemsMax } = options
+  const codec = new PayloadCodec({ depthMax, itemsMax, bytesMax })
+  const subscribers = new Subscribers(contracts)
+  const open = clientStore((transaction) => openStore(sender.from, transaction))
+
+  const writerOf = (store: JobStore): JobWriter<StoredCall> => ({
+    store,
+    nowMs: Date.now,
+    // Each id is random, because a platform may restore many processes from one snapshot.
+    newId: () => `${newBootId(random)}.1`,
+    formatEnvelope: formatStoredCall,
+    routeOf: (_id, _application, call) => routeWithoutMembers(call),
+    engine: null,
+  })
+
+  const producer: Producer = {
+    name: 'client',
+    scheduler,
+    options,
+    subscribers,
+    sender,
+    binder,
+    outgoing: null,
+    encode: (subject, payload) => {
+      const declared = validateOutput(subject.payload, payload, 'payload', subject, codec)
+      if (declared instanceof Promise) return declared as Promise<EncodedPayload>
+      return codec.take(declared, 'payload')
+    },
+    laneOf: (_application, name = 'default') => ({
+      name: parseStreamName(name, 'lane'),
+      class: 'interactive',
+    }),
+    check: (job) => {
+      if (job.call.idempotencyKey !== undefined)
+        throw invalid('a job client does not take idempotencyKey; use id')
+      checkSize(job, bytesMax)
+    },
+    store: async (jobs, transaction) => {
+      const signed = jobs.map((job) => {
+        producer.check(job)
+        const digest = (job.isOfEvent && subscribers.digest) || undefined
+        return { ...job, call: { ...job.call, sender, subscribers: digest } }
+      })
+      const opening = open(transaction)
+      const store = opening instanceof Promise ? await opening : opening
+      return await storeJobs(writerOf(store), signed, { transaction })
+    },
+  }
 
   async function context(transaction?: DatabaseClient): Promise<QueryContext> {
+    const store = await open(transaction)
     return {
-      store: await open(transaction),
+      store,
+      writer: writerOf(store),
       self: sender.from,
       caller: sender,
       access: null,
       control: undefined,
       audit: silentAudit,
-      ...{ nowMs: Date.now(), expiresInMs, parseEnvelope, logger },
+      logger,
+      nowMs: Date.now(),
+      expiresInMs: neverExpiresInMs,
+      parseEnvelope: parseStoredCall,
       resultBytesMax: resultBytesMaxOf(codec),
       locate: async () => 'gone',
       queueOf: () => undefined,
@@ -72,38 +127,11 @@ export function clientJobs(dependencies: ClientJobsDependencies): ClientJobs {
     }
   }
 
-  const append: ClientJobs['append'] = async (name, given, hasTarget) => {
-    const { application, payload, ownId, transaction, batch } = given
-    const opening = open(transaction)
-    const [store, nowMs] = [opening instanceof Promise ? await opening : opening, Date.now()]
-    checkTransaction(store, transaction, `${name} with a transaction`)
-    // Each id is random, because a platform may restore many processes from one snapshot.
-    const { id, call } = withOwnId(application, `${newBootId(random)}.1`, given.call)
-    const { priority = 0, orderingKey, notBeforeMs = 0, features } = call
-    const route = hasTarget ? 'unrouted' : formatRoute(features ? { upgraded: true } : {})
-    const groupLimit = groupLimitOf(call)
-    if (groupLimit) requireGroupLimits(store)
-    if (batch) requireEvents(store)
-    const job = {
-      id,
-      application,
-      payload,
-      envelope: schemas.formatEnvelope(call),
-      attempts: 0,
-      acceptedMs: nowMs,
-      dueMs: notBeforeMs > nowMs ? notBeforeMs : 0,
-      expiresMs: Math.max(nowMs, notBeforeMs) + given.expiresInMs,
-      placement: { route, priority, orderingKey, groupLimit, isRunning: false },
-    }
-    if (ownId !== undefined) return await appendWithOwnId(store, job, ownId, transaction)
-    const client = transaction as SqlClient | undefined
-    await (batch?.add(job, (all) => store.appendAll(all, client)) ?? store.append(job, client))
-    return id
-  }
-
   const jobs = jobLookups({
-    ...{ ...schemas, codec, random, context },
-    binder: () => binder,
+    producer,
+    codec,
+    random,
+    context,
     waiters: new JobWaiters({
       scheduler,
       self: sender.from,
@@ -128,5 +156,11 @@ export function clientJobs(dependencies: ClientJobsDependencies): ClientJobs {
     },
   )
   const overview = { list: lists.list.bind(lists), count: lists.count.bind(lists) } as JobOverview
-  return { jobs: { ...jobs, ...overview }, append }
+  return { ...enqueueCalls(producer), jobs: { ...jobs, ...overview } }
+}
+
+/** Only a member knows the workers of a target, so the first claim routes such a job. */
+function routeWithoutMembers({ to, features }: StoredCall): string {
+  const isAny = isRule(to) && to.kind === 'any' && (to.tags ?? to.canary) === undefined
+  return isAny ? formatRoute(features ? { upgraded: true } : {}) : 'unrouted'
 }

@@ -8,19 +8,19 @@ import {
   type Session,
 } from '@nodosum/messaging/internal'
 import type { Attempt } from '../attempts/attempt.ts'
-import type { Jobs } from './job-host.ts'
+import type { NodeJobs } from './node-jobs.ts'
 
 /** The context of a job's handler. It is a view of the job's `Attempt`. */
 export class AttemptContext extends HandlerContext {
   readonly #attempt: Attempt
-  readonly #running: Jobs['running']
+  readonly #running: NodeJobs['running']
 
   constructor(
     origin: Origin,
     sequence: number,
     envelope: Envelope,
     holder: Session,
-    running: Jobs['running'],
+    running: NodeJobs['running'],
   ) {
     super(origin, sequence, envelope, null)
     const { method, attempt: number, job: terms } = envelope

@@ -1,5 +1,6 @@
 import { type ApplicationId, isNodosumError, type NodeId } from '@nodosum/kernel'
 import { sleep } from '@nodosum/kernel/internal'
+import { refusalError, unservedError } from '../attempts/job-frames.ts'
 import type { KeyReservations, ReserveRequest } from '../attempts/key-reservations.ts'
 import type { RunningJobs } from '../attempts/running-jobs.ts'
 import type { RunningKeysRequest } from '../attempts/running-keys.ts'
@@ -22,7 +23,7 @@ import type { PermitRequest } from '../workers/permit-ledger.ts'
 import type { BorrowRequest } from '../workers/slot-loans.ts'
 import type { RateLimitedReply, RateLimitedRequest } from '../workers/worker-status.ts'
 import type { JobEvents } from './job-events.ts'
-import type { OpenStore } from './node-store.ts'
+import type { NodeStore } from './node-store.ts'
 import type { NodeWorkers } from './node-workers.ts'
 import type { JobHost } from './ports.ts'
 import type { StoreQueries } from './store-queries.ts'
@@ -59,16 +60,9 @@ type Sender = { readonly from: string; readonly identity: string | null }
 interface JobControlDependencies
   extends Pick<
     JobHost,
-    | 'self'
-    | 'directory'
-    | 'scheduler'
-    | 'frames'
-    | 'channel'
-    | 'access'
-    | 'handlersOf'
-    | 'onlyEnqueues'
+    'self' | 'directory' | 'scheduler' | 'channel' | 'access' | 'handlersOf' | 'onlyEnqueues'
   > {
-  readonly stored: OpenStore
+  readonly stored: NodeStore
   readonly workers: NodeWorkers
   readonly running: RunningJobs
   readonly drain: WorkerDrain
@@ -86,7 +80,7 @@ export class JobControl {
   }
 
   readonly onMessage = (payload: unknown, sender: Sender): Promise<void> | undefined => {
-    const { running, stored, workers, reservations, events, frames } = this.#dependencies
+    const { running, stored, workers, reservations, events } = this.#dependencies
     const message = payload as JobMessage
     const from = sender.from as NodeId
     switch (message.kind) {
@@ -109,7 +103,7 @@ export class JobControl {
       case 'event':
         return void events.receive(message, from)
       default:
-        throw frames.unsupported('unknown job control message')
+        throw unservedError('unknown job control message')
     }
   }
 
@@ -117,7 +111,7 @@ export class JobControl {
     payload: unknown,
     context: Sender & { readonly signal: AbortSignal },
   ): unknown => {
-    const { reservations, events, frames } = this.#dependencies
+    const { reservations, events } = this.#dependencies
     const request = payload as Request
     const from = context.from as NodeId
     const caller = { from, identity: context.identity }
@@ -154,7 +148,7 @@ export class JobControl {
       case 'manage':
         return this.#answer(request, caller).catch(this.#keepCode)
       default:
-        throw frames.unsupported('unknown job control request')
+        throw unservedError('unknown job control request')
     }
   }
 
@@ -169,9 +163,9 @@ export class JobControl {
   }
 
   async #borrow(request: BorrowRequest, caller: Caller): Promise<void> {
-    const { queries, workers, stored, frames, self } = this.#dependencies
+    const { queries, workers, stored, self } = this.#dependencies
     if (!Number.isSafeInteger(request.priority) || !Array.isArray(request.ids))
-      throw frames.refusal('ERR_NODOSUM_PAYLOAD_INVALID', 'malformed job control request')
+      throw refusalError('ERR_NODOSUM_PAYLOAD_INVALID', 'malformed job control request')
     authorizeJob(request, queries.accessOf(caller))
     // A worker claims from a shared store by itself. If it has none, any node of that store may do so.
     const sender = request.holder ?? (stored.store?.isShared ? self : null)
@@ -209,7 +203,7 @@ export class JobControl {
 
   /** A node without rights must not hold slots. Rejected here, it pushes its jobs, which are then denied. */
   #want(want: Want, caller: Caller): void {
-    const { workers, drain, frames, handlersOf, self } = this.#dependencies
+    const { workers, drain, handlersOf, self } = this.#dependencies
     if (drain.isClosing) return
     const [{ application }, access] = [want, this.#dependencies.access()]
     const isAllowed = (method: string | null): boolean =>
@@ -218,7 +212,7 @@ export class JobControl {
       )
     const isChecked = access?.isDryRun === false && caller.from !== self
     if (isChecked && handlersOf(application)?.messageMethods.some(isAllowed) !== true) {
-      throw frames.unsupported(`${caller.from} may not send to ${application}`)
+      throw unservedError(`${caller.from} may not send to ${application}`)
     }
     workers.open(application).slots.want(caller.from, want)
   }
@@ -244,8 +238,8 @@ export class JobControl {
   }
 
   async #answer(query: QueryFrame, caller: Caller): Promise<unknown> {
-    const { queries, frames } = this.#dependencies
-    if (!isVerb(query.verb)) throw frames.unsupported('unknown job query')
+    const { queries } = this.#dependencies
+    if (!isVerb(query.verb)) throw unservedError('unknown job query')
     return await queries.answer(query, caller)
   }
 
@@ -292,13 +286,11 @@ export class JobControl {
     const { isolation, count } = message
     const areCounts = [isolation, count].every((one) => Number.isSafeInteger(one) && one >= 0)
     if (areCounts && isolation <= isolationMax) return message
-    const { frames } = this.#dependencies
-    throw frames.refusal('ERR_NODOSUM_PAYLOAD_INVALID', 'malformed job control message')
+    throw refusalError('ERR_NODOSUM_PAYLOAD_INVALID', 'malformed job control message')
   }
 
   /** Passes an error's code on to the caller, which would otherwise get `REMOTE_ERROR`. */
   readonly #keepCode = (error: unknown): never => {
-    const { frames } = this.#dependencies
-    throw isNodosumError(error) ? frames.refusal(error.code, error.message) : error
+    throw isNodosumError(error) ? refusalError(error.code, error.message) : error
   }
 }

@@ -9,7 +9,7 @@ import { JobWatchers } from '../waiters/job-watchers.ts'
 import { JobWatches, type WatchRequest } from '../waiters/job-watches.ts'
 import { RecentResults } from '../waiters/recent-results.ts'
 import { storeMembers } from '../workers/job-channel.ts'
-import type { OpenStore } from './node-store.ts'
+import type { NodeStore } from './node-store.ts'
 import type { JobHost } from './ports.ts'
 
 type EventsHost = Pick<JobHost, 'self' | 'directory' | 'scheduler' | 'channel' | 'access'>
@@ -22,9 +22,9 @@ export class JobEvents {
   readonly #watchers: JobWatchers
   readonly #watches: JobWatches
   readonly #host: EventsHost
-  readonly #stored: OpenStore
+  readonly #stored: NodeStore
 
-  constructor(host: EventsHost, stored: OpenStore, lastResort: (application: string) => boolean) {
+  constructor(host: EventsHost, stored: NodeStore, lastResort: (application: string) => boolean) {
     const { directory, scheduler, channel } = host
     this.#host = host
     this.#stored = stored

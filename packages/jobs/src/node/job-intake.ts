@@ -26,17 +26,17 @@ import { ArrivalClock } from '../attempts/arrival-clock.ts'
 import type { Work } from '../attempts/attempt.ts'
 import type { Ending } from '../engine/ending.ts'
 import { AttemptContext, JobRun } from './job-contexts.ts'
-import type { Jobs } from './job-host.ts'
+import type { NodeJobs } from './node-jobs.ts'
 
 /** Turns the jobs that arrive on one lane into attempts, and their endings into frames. */
 export class JobIntake implements JobReceiver, Delivery {
   readonly #runner: MessageRunner
   readonly #outcomes: Outcomes
   readonly #environment: Environment
-  readonly #jobs: Jobs
+  readonly #jobs: NodeJobs
   readonly #clock = new ArrivalClock()
 
-  constructor(runner: MessageRunner, outcomes: Outcomes, environment: Environment, jobs: Jobs) {
+  constructor(runner: MessageRunner, outcomes: Outcomes, environment: Environment, jobs: NodeJobs) {
     this.#runner = runner
     this.#outcomes = outcomes
     this.#environment = environment

@@ -10,11 +10,11 @@ import {
   isRule,
   otherGroup,
   ownerInGroup,
-  type StoredCall,
   shareOf,
   stateChannelOf,
 } from '@nodosum/messaging/internal'
 import type { Workers } from '../engine/workers.ts'
+import type { StoredCall } from '../records/stored-call.ts'
 import {
   eligibleNodes,
   formatRoute,
@@ -23,7 +23,14 @@ import {
   parseRoute,
   untriedNodes,
 } from '../workers/worker-route.ts'
-import type { RouteTerms } from './ports.ts'
+
+/** What a route depends on, beside the job's target. */
+interface RouteTerms {
+  readonly isolation: number
+  readonly isShared: boolean
+  readonly isControl: boolean
+  readonly isSetAside: boolean
+}
 
 export function routeOf(
   job: Parameters<Workers<StoredCall>['routeOf']>[0],

@@ -12,9 +12,9 @@ import type { Pauses } from '../engine/pauses.ts'
 import { afterRejection } from '../engine/rejections.ts'
 import { affordsCrash, attemptsLeft, crashLevelOf } from '../engine/retry-policy.ts'
 import type { Located, Route, Slot, Workers } from '../engine/workers.ts'
-import type { DeadLetterSummary } from '../ports.ts'
 import { orderingKeyOf } from '../records/job-ids.ts'
 import { lostResult, sizeProblemOf } from '../records/job-results.ts'
+import type { StoredCall } from '../records/stored-call.ts'
 import type { JobStore } from '../store/job-store.ts'
 import { isolationMax, type JobMessage, storeMembers } from '../workers/job-channel.ts'
 import { JobLocator, type SoughtJob } from '../workers/job-locator.ts'
@@ -23,7 +23,9 @@ import { MissingMethods } from '../workers/missing-methods.ts'
 import { QueueWorkers, type QueueWorkersDependencies } from '../workers/queue-workers.ts'
 import { WorkerCredits, type WorkerSlot } from '../workers/worker-credits.ts'
 import { methodHash, parseRoute, processHash, untriedNodes } from '../workers/worker-route.ts'
-import type { JobCall, JobHost } from './ports.ts'
+import { routeOf, withoutOwner } from './job-route.ts'
+import type { JobHost } from './ports.ts'
+import { deliverJob } from './send-job.ts'
 
 /** A worker returns a job that it has not started within this time, if another worker could take it. */
 const takeBackMs = 1_000
@@ -33,28 +35,23 @@ const resultTimeoutMs = 10_000
 
 const anonymous = { from: '', identity: null }
 
-export interface JobSenderDependencies<Call extends JobCall, Letter extends DeadLetterSummary>
-  extends JobHost<Call, Letter> {
+export interface JobSenderDependencies extends JobHost {
   readonly lastResort: (application?: string) => boolean
   readonly leaving: LeavingWorkers
   hasFreeSlot(application: string): boolean
 }
 
 /** Connects an outbox to the workers of the cluster. */
-export class JobSender<Call extends JobCall> implements Workers<Call> {
+export class JobSender implements Workers<StoredCall> {
   readonly pauses: Pauses
   readonly #store: JobStore
-  readonly #dependencies: JobSenderDependencies<Call, DeadLetterSummary> & QueueWorkersDependencies
+  readonly #dependencies: JobSenderDependencies & QueueWorkersDependencies
   readonly #locator: JobLocator
   /** By application, worker and isolation. An idle entry removes itself. */
   readonly #credits = new Map<string, WorkerCredits>()
   #isClosed = false
 
-  constructor(
-    store: JobStore,
-    dependencies: JobSenderDependencies<Call, DeadLetterSummary>,
-    pauses: Pauses,
-  ) {
+  constructor(store: JobStore, dependencies: JobSenderDependencies, pauses: Pauses) {
     const { directory } = dependencies
     const storeId = directory.members === undefined ? null : store.queues.sharedId
     this.#store = store
@@ -70,8 +67,8 @@ export class JobSender<Call extends JobCall> implements Workers<Call> {
     this.#locator = new JobLocator(this.#dependencies)
   }
 
-  routeOf(...[job, call, crashes]: Parameters<Workers<Call>['routeOf']>): string {
-    const { calls, isControl } = this.#dependencies
+  routeOf(...[job, call, crashes]: Parameters<Workers<StoredCall>['routeOf']>): string {
+    const { directory, isControl } = this.#dependencies
     const isolation = Math.min(isolationMax, crashes)
     const { isShared } = this.#store
     const terms = {
@@ -80,28 +77,28 @@ export class JobSender<Call extends JobCall> implements Workers<Call> {
       isControl: isControl(job.application),
       isSetAside: this.isSetAside(job.application, call),
     }
-    const route = calls.routeOf(job, call, terms)
+    const route = routeOf(job, call, terms, directory)
     // A node that sees other workers moves a keyed job to its owner. Moving it back could go on forever.
     if (route === job.route) return route
     const freed = this.#withoutOwner(job.application, call)
-    return freed === call ? route : calls.routeOf(job, freed, terms)
+    return freed === call ? route : routeOf(job, freed, terms, directory)
   }
 
   /** Any worker of this store may run a job with an idempotency key, because it reserves the key at its owner. */
-  #withoutOwner(application: string, call: Call): Call {
+  #withoutOwner(application: string, call: StoredCall): StoredCall {
     const { isOwnerImplied, idempotencyKey = '', orderingKey } = call
     if (!isOwnerImplied || orderingKey !== orderingKeyOf(idempotencyKey)) return call
-    const { directory, calls, storePeers } = this.#dependencies
+    const { directory, storePeers } = this.#dependencies
     const peers = storePeers()
     const workers = directory.candidates(application as ApplicationId)
     return workers.every((node) => peers.includes(node))
-      ? calls.withoutOwner(application, call)
+      ? withoutOwner(application, call, directory)
       : call
   }
 
   afterRejection(
     { id, application, attempts, failures }: StoredMessage,
-    call: Call,
+    call: StoredCall,
     failure: FailedDelivery,
     worker: string,
   ): ReturnType<typeof afterRejection> {
@@ -126,14 +123,14 @@ export class JobSender<Call extends JobCall> implements Workers<Call> {
     return isGone ? node : undefined
   }
 
-  isSetAside(application: string, { method }: Call): boolean {
+  isSetAside(application: string, { method }: StoredCall): boolean {
     const { missing } = this.#dependencies
     if (missing.isEmpty && this.pauses.isEmpty) return false
     const hash = methodHash(method)
     return missing.has(application, hash) || this.pauses.hasMethod(application, hash)
   }
 
-  isPaused(application: string, { method }: Call): boolean {
+  isPaused(application: string, { method }: StoredCall): boolean {
     return !this.pauses.isEmpty && this.pauses.stops(application, methodHash(method))
   }
 
@@ -165,10 +162,17 @@ export class JobSender<Call extends JobCall> implements Workers<Call> {
   }
 
   /** Makes one attempt. Resolves when the handler has finished. */
-  deliver(message: StoredMessage, call: Call, given?: Slot): Promise<unknown> {
-    const { scheduler, self, calls, isControl } = this.#dependencies
+  deliver(message: StoredMessage, call: StoredCall, given?: Slot): Promise<unknown> {
+    const { scheduler, self, isControl, subscriberLists } = this.#dependencies
+    if (call.subscribers && call.sender)
+      subscriberLists?.sawJob(call.subscribers, call.sender.from, message.acceptedMs)
+    const application = this.#dependencies.application(message.application)
+    const lane =
+      call.lane === application.name
+        ? application
+        : application.lane(call.lane, { class: call.class })
     if (!this.#store.has.queues || isControl(message.application))
-      return calls.deliver(message, call)
+      return deliverJob(lane, message, call)
     const slot = given as WorkerSlot | undefined
     const isOwn = !this.#store.isShared || call.sender?.from === self || isPinnedId(message.id)
     const leftMs = Math.max(0, Math.ceil(message.expiresMs - scheduler.wallMs()))
@@ -193,7 +197,8 @@ export class JobSender<Call extends JobCall> implements Workers<Call> {
         plannedMs: call.features.schedule?.plannedMs ?? 0,
       },
     }
-    const delivery = calls.deliver(
+    const delivery = deliverJob(
+      lane,
       message,
       this.#withoutOwner(message.application, call),
       terms,

@@ -2,17 +2,19 @@ import type { Audit, ControlCaller, HealthCheck, LockStore, MessageStore } from 
 import { type ControlAccess, silentAudit } from '@nodosum/kernel/internal'
 import type { MessagingService } from '@nodosum/messaging'
 import type { JobsHost, JobsPort } from '@nodosum/messaging/internal'
+import { enqueueCalls } from '../enqueue/enqueue-calls.ts'
 import type { Jobs } from '../queries/job-api.ts'
 import type { JobInspector } from '../queries/job-inspector.ts'
 import type { StoredSnapshot } from '../stats/snapshot.ts'
 import { SubscriberLists } from '../stats/subscriber-lists.ts'
 import { sharedStoreApplication, turnsApplication } from '../workers/job-channel.ts'
 import type { DeadLetter, DeadLetters } from './dead-letters.ts'
-import { enqueuerOf } from './job-envelope.ts'
-import { type CallOutbox, type Jobs as NodeJobs, nodeJobs } from './job-host.ts'
 import { JobIntake } from './job-intake.ts'
 import type { JobShutdown } from './job-shutdown.ts'
 import { type NamedJobs, namedJobs } from './named-jobs.ts'
+import { NodeJobs } from './node-jobs.ts'
+import type { NodeProducer } from './node-producer.ts'
+import type { CallOutbox } from './node-store.ts'
 
 /** Options of {@link openJobs}. */
 export interface OpenJobsOptions {
@@ -60,6 +62,8 @@ export class JobService {
   readonly jobInspector: JobInspector
   /** Enqueues jobs with given ids, for schedules. */
   readonly namedJobs: NamedJobs
+  /** The test cluster records what passes through it. @internal */
+  readonly producer: NodeProducer
   /** @internal */
   readonly jobShutdown: JobShutdown
   /** Null without the option `subscribers`. @internal */
@@ -75,14 +79,18 @@ export class JobService {
     const channel = applications.jobChannel.application
     // Look up `application` on each call, because the test cluster replaces that method to record sends.
     const application = (id: string) => messaging.application(id)
-    const { digest } = messaging.subscribers
+    const { subscribers } = messaging
+    const { digest } = subscribers
     const subscriberLists = digest === null ? null : new SubscriberLists(digest, context.scheduler)
-    const jobs = nodeJobs({
+    const jobs = new NodeJobs({
+      subscribers,
       subscriberLists,
+      access: () => environment.access,
       ...{ ...context, environment, links, application, audit, control, isControl, onlyEnqueues },
       openStore: options.openStore ?? null,
       openRegisters: options.storeRegisters,
       isAlone: options.isAlone === true,
+      isClient: options.isClient === true,
       storeOpened: host.announce,
       identity: () => options.identity?.() ?? null,
       sessionOf: (peer) => sessions.get(peer),
@@ -90,7 +98,7 @@ export class JobService {
       handlersOf: (id) => applications.get(id)?.handlers,
       hasRunningHandlers: () => applications.busy > 0,
     })
-    host.attach(portOf(jobs, host, options.isAlone || options.isClient ? digest : null))
+    host.attach(portOf(jobs, host))
     channel.onMessage(jobs.control.onMessage)
     channel.onRequest(jobs.control.onRequest)
     this.#messaging = messaging
@@ -102,7 +110,8 @@ export class JobService {
     this.deadLettersFor = jobs.deadLettersFor
     this.jobInspector = jobs.inspector
     this.jobShutdown = jobs.shutdown
-    this.namedJobs = namedJobs(jobs.stored, context.codec, application)
+    this.namedJobs = namedJobs(jobs.producer, context.codec)
+    this.producer = jobs.producer
   }
 
   /** Whether other nodes use the same store. */
@@ -174,11 +183,11 @@ export class JobService {
   }
 }
 
-function portOf(jobs: NodeJobs, { environment }: JobsHost, digest: string | null): JobsPort {
-  const { stored } = jobs
+function portOf(jobs: NodeJobs, { environment }: JobsHost): JobsPort {
+  const { stored, producer } = jobs
   return {
     outbox: stored,
-    enqueuer: enqueuerOf(environment, stored, digest),
+    calls: { ...enqueueCalls(producer), storeMessage: (message) => producer.storeMessage(message) },
     receiver: (runner, outcomes) => new JobIntake(runner, outcomes, environment, jobs),
     hasDueJobs: () => jobs.hasDueJobs,
     pending: () => stored.outbox?.snapshot().pending ?? 0,

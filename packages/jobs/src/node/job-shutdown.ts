@@ -2,13 +2,13 @@ import type { Scheduler } from '@nodosum/kernel'
 import { sleep } from '@nodosum/kernel/internal'
 import type { RunningJobs } from '../attempts/running-jobs.ts'
 import type { WorkerDrain } from '../attempts/worker-drain.ts'
-import type { OpenStore } from './node-store.ts'
+import type { NodeStore } from './node-store.ts'
 
 const pollIntervalMs = 10
 
 interface JobShutdownDependencies {
   readonly scheduler: Scheduler
-  readonly stored: OpenStore
+  readonly stored: NodeStore
   readonly running: RunningJobs
   readonly drain: WorkerDrain
 }

@@ -7,8 +7,9 @@ import {
   jobOptions,
   type MessageContext,
 } from '@nodosum/messaging/internal'
+import { newJob } from '../enqueue/new-job.ts'
 import { AttemptContext } from './job-contexts.ts'
-import type { DurableMessage, JobLane } from './job-envelope.ts'
+import type { NodeProducer } from './node-producer.ts'
 
 const unsupported = ['priority', 'crashesMax', 'groupConcurrencyMax', 'deadLettersKeptMs']
 
@@ -29,11 +30,7 @@ export interface NamedJobs {
   onStop?(job: MessageContext, listener: () => void): void
 }
 
-export function namedJobs(
-  outbox: { enqueue(message: DurableMessage): Promise<string> },
-  codec: PayloadCodec,
-  laneOf: (application: string) => JobLane,
-): NamedJobs {
+export function namedJobs(producer: NodeProducer, codec: PayloadCodec): NamedJobs {
   return {
     checkOptions: (call, options, others) => {
       const retryOptions = [...jobOptions].filter(([name]) => !unsupported.includes(name))
@@ -44,12 +41,18 @@ export function namedJobs(
     onStop: (job, onStop) => {
       AttemptContext.attemptOf(job as AttemptContext).onStop = onStop
     },
-    enqueue: (application, id, payload, { expiresInMs, ...options }) => {
-      const lane = laneOf(application)
-      const { bytes, cbor } = codec.encode(payload)
-      const to = { kind: 'any', key: null } as const
-      const call = { ...options, to, lane: lane.name, class: lane.class, method: null, cbor }
-      return outbox.enqueue({ id, application, call, payload: bytes, expiresInMs })
+    enqueue: async (application, id, value, options) => {
+      const [payload, lane] = [codec.encode(value), producer.laneOf(application, undefined)]
+      const subject = {
+        call: 'a tick',
+        application,
+        method: null,
+        declared: undefined,
+        payload,
+        lane,
+      }
+      await producer.storeUntraced([{ ...newJob(subject, options, producer.options), id }])
+      return id
     },
   }
 }

@@ -6,6 +6,7 @@ import type {
   NodeId,
 } from '@nodosum/kernel'
 import { healthCheck, schedulePrefix, type TableSizes } from '@nodosum/kernel/internal'
+import { errorOf, ReadyFailure } from '@nodosum/messaging/internal'
 import type { Attempt, Work } from '../attempts/attempt.ts'
 import { JobKeys } from '../attempts/job-keys.ts'
 import { KeyReservations } from '../attempts/key-reservations.ts'
@@ -13,7 +14,6 @@ import { RunningJobs } from '../attempts/running-jobs.ts'
 import { UnusableJobs } from '../attempts/unusable-jobs.ts'
 import { WorkerDrain } from '../attempts/worker-drain.ts'
 import { DeadLetters } from '../engine/dead-letters.ts'
-import type { DeadLetterSummary } from '../ports.ts'
 import { type AccessContext, authorizeJob, denialOf, isRestricted } from '../queries/job-access.ts'
 import type { Jobs } from '../queries/job-api.ts'
 import { JobInspector } from '../queries/job-inspector.ts'
@@ -26,19 +26,23 @@ import { type JobChannel, withLoopback } from '../workers/job-channel.ts'
 import { LeavingWorkers } from '../workers/leaving-workers.ts'
 import { workerStatus } from '../workers/worker-status.ts'
 import { AwaitedJobs } from './awaited-jobs.ts'
+import type { DeadLetter } from './dead-letters.ts'
 import { JobControl } from './job-control.ts'
 import { JobEvents } from './job-events.ts'
 import { JobShutdown } from './job-shutdown.ts'
+import { NodeProducer } from './node-producer.ts'
 import { NodeStore } from './node-store.ts'
 import { NodeWorkers } from './node-workers.ts'
-import type { JobCall, JobHost } from './ports.ts'
+import type { JobHost } from './ports.ts'
 import { StoreQueries } from './store-queries.ts'
+import { parseStoredCall } from './stored-json.ts'
 
 type Caller = AccessContext['caller']
 
 /** The jobs of one node: its store, its worker, and the queries for the jobs of its cluster. */
-export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
-  readonly stored: NodeStore<Call, Letter>
+export class NodeJobs {
+  readonly stored: NodeStore
+  readonly producer: NodeProducer
   readonly workers: NodeWorkers
   readonly running: RunningJobs
   readonly drain: WorkerDrain
@@ -50,23 +54,24 @@ export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
   readonly queries: Jobs
   readonly inspector: JobInspector
   /** Limited by the access rules to what this node may read and change. */
-  readonly guardedDeadLetters: DeadLetters<Letter>
+  readonly guardedDeadLetters: DeadLetters<DeadLetter>
   /** Limited to what the caller may read. It does not check the right to change jobs. */
-  readonly deadLettersFor: (caller: ControlCaller) => DeadLetters<Letter>
-  readonly #host: JobHost<Call, Letter>
+  readonly deadLettersFor: (caller: ControlCaller) => DeadLetters<DeadLetter>
+  readonly #host: JobHost
   readonly #events: JobEvents
   readonly #leaving: LeavingWorkers
   readonly #reservations: KeyReservations
   readonly #parent: ParentDependencies<Attempt>
 
-  constructor(given: JobHost<Call, Letter>) {
-    const { self, directory, scheduler, frames } = given
+  constructor(given: JobHost) {
+    const { self, directory, scheduler, environment } = given
     const own = { from: self, identity: null }
     const loopback = withLoopback(given.channel, self, (message) => {
       try {
         return this.control.onMessage(message, own)
       } catch (error) {
-        throw frames.asReceived(error)
+        // A caller on another node would get the same.
+        throw error instanceof ReadyFailure ? errorOf(error.failure, self) : error
       }
     })
     const channel = (): JobChannel => loopback
@@ -84,9 +89,12 @@ export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
         if (hasChanged) stored.outbox?.wake()
       },
     })
-    const reservations = new KeyReservations(host, () => stored.sharedId !== null)
+    const reservations = new KeyReservations(
+      { ...host, keyed: environment.keyed },
+      () => stored.sharedId !== null,
+    )
     const store: StoreQueries = new StoreQueries(host, () => stored)
-    const stored: NodeStore<Call, Letter> = new NodeStore({
+    const stored: NodeStore = new NodeStore({
       ...{ ...host, lastResort, leaving },
       countingNode: store.countingNode,
       hasFreeSlot: (application) => workers.hasFreeSlot(application),
@@ -115,18 +123,18 @@ export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
       const denial = host.control?.authorizeControl('manageJobs', own, what)
       if (denial) throw denial
     }
+    const producer = new NodeProducer(host, stored)
     const queries = {
-      ...{ ...host.schemas, directory, authorize, channel, logger: host.logger, codec: host.codec },
+      ...{ producer, directory, authorize, channel, logger: host.logger, codec: host.codec },
       timeoutMs: host.options.jobQueryTimeoutMs,
       random: host.random.stream('schedules'),
       sharedId: () => stored.sharedId,
       answerHere: (query: JobQuery, transaction?: DatabaseClient) =>
         store.answer(query, own, transaction),
       context: async () => store.contextOf(own),
-      binder: () => stored.store,
       ownAccess: () => store.accessOf(own),
     }
-    const lettersOf = (caller: Caller, guard?: typeof authorize): DeadLetters<Letter> =>
+    const lettersOf = (caller: Caller, guard?: typeof authorize): DeadLetters<DeadLetter> =>
       DeadLetters.lazy(
         async () => stored,
         guard,
@@ -155,6 +163,7 @@ export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
     this.#leaving = leaving
     this.#reservations = reservations
     this.stored = stored
+    this.producer = producer
     this.workers = workers
     this.running = running
     this.drain = drain
@@ -162,7 +171,7 @@ export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
     this.queries = nodeJobs({ ...queries, scheduler, waiters: events.waiters })
     this.unusable = new UnusableJobs({ ...host, jobs: this.queries })
     this.inspector = new JobInspector({
-      ...{ ...queries, stored, parseEnvelope: host.calls.parse },
+      ...{ ...queries, stored, parseEnvelope: parseStoredCall },
       isVisibleTo: async (peer, id) =>
         !isRestricted(store.accessOf(callerOf(peer))) ||
         (await store.answer({ verb: 'find', id, withoutResult: true }, callerOf(peer))) !== null,
@@ -235,7 +244,8 @@ export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
   /** Only a queue whose jobs can be awaited can block itself, so the others do not pay for an async context. */
   #canBeAwaited(application: string): boolean {
     const handlers = this.#host.handlersOf(application)
-    for (const { keepMs } of handlers?.methods.values() ?? []) if (keepMs) return true
+    for (const one of handlers?.methods.values() ?? [])
+      if (one.kind === 'message' && one.keepMs) return true
     return false
   }
 
@@ -272,7 +282,10 @@ export class NodeJobs<Call extends JobCall, Letter extends DeadLetterSummary> {
       .filter(({ application }) => !application.startsWith(schedulePrefix))
       .map((job) => {
         const method = handlersOf(job.application)?.methods.get(job.method ?? '')
-        return { ...job, expectedDurationMs: method?.expectedDurationMs }
+        return {
+          ...job,
+          expectedDurationMs: method?.kind === 'message' ? method.expectedDurationMs : undefined,
+        }
       })
     const hasWaitingJobs = (application: string): boolean =>
       this.stored.outbox?.hasWaitingJobs(application) === true

@@ -9,62 +9,57 @@ import {
 } from '@nodosum/kernel'
 import { errorFields, healthCheck, type TableSizes } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node/internal'
-import { type KeyedWork, type ScopedKey, withBoundTransaction } from '@nodosum/messaging/internal'
+import {
+  type KeyedWork,
+  keyReused,
+  type ScopedKey,
+  withBoundTransaction,
+} from '@nodosum/messaging/internal'
+import { endingOf } from '../attempts/job-frames.ts'
 import { DeadLetters } from '../engine/dead-letters.ts'
 import { Handoff, type LeavingJob } from '../engine/handoff.ts'
 import { Outbox } from '../engine/outbox.ts'
 import { Pauses } from '../engine/pauses.ts'
 import { invalid } from '../job-errors.ts'
-import type { DeadLetterSummary, HandoffChannel, OutboxDependencies } from '../ports.ts'
-import { authorizeSend } from '../queries/job-access.ts'
+import type { HandoffChannel, OutboxDependencies } from '../ports.ts'
 import type { AccessRules } from '../queries/ports.ts'
-import { orderingKeyOf } from '../records/job-ids.ts'
+import type { StoredCall } from '../records/stored-call.ts'
 import { completeStore } from '../store/complete-store.ts'
-import { noQueuesError, requireRecords, requireShared } from '../store/features.ts'
 import type { JobStore } from '../store/job-store.ts'
 import { turnTakers } from '../workers/job-channel.ts'
 import { type RateRegisters, recordRegisters } from '../workers/stored-rate.ts'
+import { type DeadLetter, deadLetterFormat } from './dead-letters.ts'
 import { JobSender, type JobSenderDependencies } from './job-sender.ts'
-import type { JobCall, NewJob } from './ports.ts'
+import { formatStoredCall, parseStoredCall } from './stored-json.ts'
 
-type NodeStoreDependencies<
-  Call extends JobCall,
-  Letter extends DeadLetterSummary,
-> = JobSenderDependencies<Call, Letter> &
+type NodeStoreDependencies = JobSenderDependencies &
   Pick<OutboxDependencies, 'onJobEvent' | 'workerStatus' | 'countingNode'>
 
-/** The parts of a `NodeStore` that do not depend on the format of envelopes. */
-export interface OpenStore
-  extends Pick<
-    NodeStore<never, never>,
-    'store' | 'sharedId' | 'readPauses' | 'handOff' | 'arrivalOf'
-  > {
-  readonly outbox: Omit<Outbox, 'enqueue' | 'keep' | 'deadLetters'> | null
-  readonly sender: Pick<JobSender<never>, 'granted' | 'locate'> | null
-}
+/** The outbox of a node. */
+export type CallOutbox = Outbox<StoredCall, DeadLetter>
 
 type Sender = { readonly from: string; readonly identity: string | null }
 
 /** A node's store and its engine, which open on first use. */
-export class NodeStore<Call extends JobCall, Letter extends DeadLetterSummary> {
-  readonly deadLetters: DeadLetters<Letter> = DeadLetters.lazy(() => this.open())
+export class NodeStore {
+  readonly deadLetters: DeadLetters<DeadLetter> = DeadLetters.lazy(() => this.open())
   /** These three are null until the store is open. */
   store: JobStore | null = null
-  outbox: Outbox<Call, Letter> | null = null
-  sender: JobSender<Call> | null = null
-  readonly deadLetterListeners: Set<(letter: Letter) => void> = new Set()
+  outbox: CallOutbox | null = null
+  sender: JobSender | null = null
+  readonly deadLetterListeners: Set<(letter: DeadLetter) => void> = new Set()
   /** Opens a store for named jobs only, on a node that has no durable one. */
   openVolatileStore: (() => Promise<MessageStore>) | null = null
-  readonly #dependencies: NodeStoreDependencies<Call, Letter>
+  readonly #dependencies: NodeStoreDependencies
   /** By application. */
   readonly #runningMax = new Map<string, number>()
-  #opening: Promise<Outbox<Call, Letter>> | null = null
+  #opening: Promise<CallOutbox> | null = null
   #handoff: Handoff<Sender> | null = null
   #openError: Error | null = null
   #isDraining = false
   #closeError: Error | null = null
 
-  constructor(dependencies: NodeStoreDependencies<Call, Letter>) {
+  constructor(dependencies: NodeStoreDependencies) {
     this.#dependencies = dependencies
   }
 
@@ -77,7 +72,12 @@ export class NodeStore<Call extends JobCall, Letter extends DeadLetterSummary> {
     return this.store?.queues.sharedId ?? null
   }
 
-  open(): Promise<Outbox<Call, Letter>> {
+  /** Null unless the outbox is open, and takes new jobs. */
+  get current(): CallOutbox | null {
+    return this.#closeError === null ? this.outbox : null
+  }
+
+  open(): Promise<CallOutbox> {
     if (this.#closeError !== null) return Promise.reject(this.#closeError)
     this.#opening ??= this.#openOutbox().catch((error: unknown) => {
       // Forget the failed attempt, so that the next call tries to open the store again.
@@ -86,38 +86,6 @@ export class NodeStore<Call extends JobCall, Letter extends DeadLetterSummary> {
       throw error
     })
     return this.#opening
-  }
-
-  enqueue(message: NewJob<Call>): Promise<string> {
-    const error = this.#dependencies.calls.sizeError(message) ?? this.#denialOf(message)
-    if (error !== null) return Promise.reject(error)
-    if (!this.hasStore && message.call.features !== undefined)
-      return Promise.reject(invalid('a job requires a store: set dataDirectory or store'))
-    if (this.openVolatileStore !== null && message.id === undefined)
-      return Promise.reject(noStore())
-    return this.outbox === null || this.#closeError !== null
-      ? this.open().then((outbox) => this.#enqueue(outbox, message))
-      : this.#enqueue(this.outbox, message)
-  }
-
-  /**
-   * A denied job could hold up its ordering key until a worker dead-letters it. Without `servedBy`, programs rely
-   * on that dead letter. The job of an event always gets one, so that a subscriber's rules cannot fail the emitter.
-   */
-  #denialOf({ application, call, batch }: NewJob<Call>): NodosumError | null {
-    const { self: from, directory, access } = this.#dependencies
-    if (batch || !directory.servers?.restricts(application)) return null
-    const verb = call.isBroadcast ? 'broadcast' : 'send'
-    const decision = access()?.judge({
-      application,
-      method: call.method,
-      verb,
-      from,
-      identity: null,
-    })
-    if (!decision?.refusal) return null
-    decision.tally?.add()
-    return new NodosumError('ERR_NODOSUM_ACL_DENIED', decision.refusal)
   }
 
   /** Makes this node obey the pauses of a store. Returns false if it has another store. */
@@ -150,49 +118,6 @@ export class NodeStore<Call extends JobCall, Letter extends DeadLetterSummary> {
     return { from: this.#dependencies.self, identity: this.#dependencies.identity() }
   }
 
-  /** Rejects the features that the store lacks. A job that needs none of them is stored as a plain one. */
-  #supported(message: NewJob<Call>): NewJob<Call> {
-    const { application, call } = message
-    if (call.features === undefined) return message
-    const store = this.store as JobStore
-    const { self, access } = this.#dependencies
-    if (call.features.keepMs > 0) requireRecords(store)
-    if (message.ownId !== undefined) {
-      requireShared(store, 'enqueue(…, { id })')
-      authorizeSend(
-        { application, method: call.method },
-        { access: access(), caller: { from: self, identity: null } },
-      )
-    }
-    return store.has.records ? message : { ...message, call: { ...call, features: undefined } }
-  }
-
-  #enqueue(outbox: Outbox<Call, Letter>, given: NewJob<Call>): Promise<string> {
-    const message = this.#supported(given)
-    const store = this.store as JobStore
-    for (const option of ['handlerTimeoutMs', 'crashesMax'] as const)
-      if (!store.has.queues && message.call[option] !== undefined)
-        return Promise.reject(noQueuesError(option))
-    if (!store.has.records && message.call.deadLettersKeptMs !== undefined)
-      return Promise.reject(store.missing('records', 'deadLettersKeptMs', true))
-    return outbox.enqueue(this.#signed(store.queues.sharedId ? this.#inKeyOrder(message) : message))
-  }
-
-  /** Runs duplicates one after another, so that each finds the key of the one before, on whichever worker. */
-  #inKeyOrder(message: NewJob<Call>): NewJob<Call> {
-    const { idempotencyKey, orderingKey } = message.call
-    if (idempotencyKey === undefined || orderingKey !== undefined) return message
-    if (!this.#dependencies.calls.hasRule(message.call)) return message
-    const call = { ...message.call, orderingKey: orderingKeyOf(idempotencyKey) }
-    return { ...message, isOrderedWhenDue: true, call }
-  }
-
-  /** Records the sender if another node may deliver the message. */
-  #signed<Message extends Pick<NewJob<Call>, 'call'>>(message: Message): Message {
-    if (this.store?.isShared === false) return message
-    return { ...message, call: { ...message.call, sender: this.signature } }
-  }
-
   firstTime(...[transaction, ...rest]: Parameters<Outbox['firstTime']>): Promise<boolean> {
     return this.#inTransaction(transaction, (outbox, bound) => outbox.firstTime(bound, ...rest))
   }
@@ -207,9 +132,9 @@ export class NodeStore<Call extends JobCall, Letter extends DeadLetterSummary> {
 
   async #inTransaction(
     transaction: DatabaseClient,
-    call: (outbox: Outbox<Call, Letter>, bound: DatabaseClient) => Promise<boolean>,
+    call: (outbox: CallOutbox, bound: DatabaseClient) => Promise<boolean>,
   ): Promise<boolean> {
-    const outbox = (this.#closeError === null && this.outbox) || (await this.open())
+    const outbox = this.current ?? (await this.open())
     return await withBoundTransaction(this.store, { transaction }, (bound) =>
       call(outbox, bound.transaction),
     )
@@ -217,15 +142,15 @@ export class NodeStore<Call extends JobCall, Letter extends DeadLetterSummary> {
 
   async onceForKey(handled: ScopedKey, work: KeyedWork): Promise<void> {
     if (this.#dependencies.openStore === null) await work.run()
-    else await (await this.open()).keys.onceForCall(handled, work, this.#dependencies.keys.reused)
+    else await (await this.open()).keys.onceForCall(handled, work, keyReused)
   }
 
   enableHandoff(channel: HandoffChannel<Sender>): void {
-    const { self, access, calls } = this.#dependencies
+    const { self, access } = this.#dependencies
     this.#handoff = new Handoff<Sender>(channel, async (message, { from, identity }) => {
       // Reject handoffs while draining, because this node could not pass the message on.
       if (this.#isDraining) throw new NodosumError('ERR_NODOSUM_PEER_DRAINING', 'node is draining')
-      const received = calls.parse(message.envelope)
+      const received = parseStoredCall(message.envelope)
       if (received === null)
         throw new NodosumError(
           'ERR_NODOSUM_PAYLOAD_INVALID',
@@ -235,8 +160,8 @@ export class NodeStore<Call extends JobCall, Letter extends DeadLetterSummary> {
       authorizeHandoff(access(), application, received, { from: parseNodeId(from), identity })
       authorizeHandoff(access(), application, received, { from: self, identity: null })
       const outbox = await this.open()
-      const { call } = this.#signed({ call: received })
-      await outbox.adopt({ ...message, envelope: calls.format(call) })
+      const call = outbox.isShared ? { ...received, sender: this.signature } : received
+      await outbox.adopt({ ...message, envelope: formatStoredCall(call) })
     })
   }
 
@@ -310,8 +235,8 @@ export class NodeStore<Call extends JobCall, Letter extends DeadLetterSummary> {
     await this.store?.close()
   }
 
-  async #openOutbox(): Promise<Outbox<Call, Letter>> {
-    const { self, options, scheduler, logger, audit, calls, frames, random } = this.#dependencies
+  async #openOutbox(): Promise<CallOutbox> {
+    const { self, options, scheduler, logger, audit, codec, random } = this.#dependencies
     const { lastResort, workerStatus, countingNode, onlyEnqueues, onJobEvent } = this.#dependencies
     const openStore = this.#dependencies.openStore ?? this.openVolatileStore
     if (openStore === null) throw noStore()
@@ -331,24 +256,25 @@ export class NodeStore<Call extends JobCall, Letter extends DeadLetterSummary> {
       pauses,
     )
     this.sender = sender
-    this.outbox = new Outbox<Call, Letter>({
+    const format = deadLetterFormat(codec)
+    this.outbox = new Outbox<StoredCall, DeadLetter>({
       ...{ self, options, scheduler, logger, audit, store, pauses, workers: sender },
       ...{ lastResort, workerStatus, countingNode, onlyEnqueues, onJobEvent },
       random: random.stream('outbox'),
       turnTakers: () => turnTakers(this.#dependencies.directory, store.queues.sharedId),
-      format: calls.deadLetters,
-      parseEnvelope: calls.parse,
-      formatEnvelope: calls.format,
-      onDeadLetter: (...letter) => this.#reportDead(calls.deadLetters.describe(...letter)),
+      format,
+      parseEnvelope: parseStoredCall,
+      formatEnvelope: formatStoredCall,
+      onDeadLetter: (...letter) => this.#reportDead(format.describe(...letter)),
       deliver: (message, call, slot) => sender.deliver(message, call, slot),
-      endingOf: frames.endingOf,
+      endingOf,
     })
     if (this.#closeError === null) this.#dependencies.storeOpened()
     else this.stop(this.#closeError)
     return this.outbox
   }
 
-  #reportDead(letter: Letter): void {
+  #reportDead(letter: DeadLetter): void {
     for (const listener of [...this.deadLetterListeners]) {
       inRootContext(async () => listener(letter)).catch((error: unknown) => {
         const fields = { event: 'task.failed', task: 'dead-letter', ...errorFields(error) }
@@ -372,7 +298,7 @@ function noStore(): NodosumError {
 function authorizeHandoff(
   rules: AccessRules | null,
   application: string,
-  { method, isBroadcast }: JobCall,
+  { method, isBroadcast }: StoredCall,
   sender: { readonly from: NodeId; readonly identity: string | null },
 ): void {
   if (rules === null || rules.isDryRun) return

@@ -2,6 +2,7 @@ import type { ApplicationId, NodeId } from '@nodosum/kernel'
 import type { JobTerms, TableSizes } from '@nodosum/kernel/internal'
 import type { ClusterLimits } from '@nodosum/messaging/internal'
 import type { Attempt } from '../attempts/attempt.ts'
+import { unservedError } from '../attempts/job-frames.ts'
 import { ClusterPermits } from '../workers/cluster-permits.ts'
 import { CrashIsolation } from '../workers/crash-isolation.ts'
 import { HeapBudget } from '../workers/heap-budget.ts'
@@ -14,9 +15,7 @@ interface Worker {
   readonly ledger: PermitLedger
 }
 
-interface NodeWorkersDependencies
-  extends PermitDependencies,
-    Pick<JobHost, 'frames' | 'handlersOf'> {
+interface NodeWorkersDependencies extends PermitDependencies, Pick<JobHost, 'handlersOf'> {
   readonly lastResort: (application: string) => boolean
   readonly isLeaving: () => boolean
   readonly countAwaiting: (application: string) => number
@@ -62,10 +61,10 @@ export class NodeWorkers {
   open(application: ApplicationId): Worker {
     let worker = this.#workers.get(application)
     if (worker === undefined) {
-      const { frames, handlersOf } = this.#dependencies
+      const { handlersOf } = this.#dependencies
       const handlers = handlersOf(application)
       if (handlers?.isRunning !== true)
-        throw frames.unsupported('this node does not run the application')
+        throw unservedError('this node does not run the application')
       const shared = { ...this.#dependencies, crashes: this.crashes, heap: this.#heap }
       const slots = new WorkerSlots(handlers, shared)
       handlers.slotWatcher = slots

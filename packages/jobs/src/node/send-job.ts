@@ -5,6 +5,8 @@ import {
   asReceived,
   canaryDraw,
   chooseByRule,
+  type Envelope,
+  type EnvelopeFields,
   envelopeBit,
   type Fields,
   isRule,
@@ -13,10 +15,10 @@ import {
   type Lane,
   type MessageRouter,
   type SendSettings,
-  type StoredCall,
   type Target,
 } from '@nodosum/messaging/internal'
-import { attemptEnvelope } from './job-envelope.ts'
+import { isRedelivered } from '../attempts/job-frames.ts'
+import type { StoredCall } from '../records/stored-call.ts'
 import { ownerGroupOf } from './job-route.ts'
 import { LocalWorker } from './local-worker.ts'
 
@@ -78,4 +80,27 @@ function sendJob(
     worker?.run(encoded, asReceived(fields), settings.marks) ??
     router.send(to, encoded, fields, settings)
   )
+}
+
+function attemptEnvelope(
+  message: StoredMessage,
+  call: StoredCall,
+  job: JobTerms | undefined,
+  group: Envelope['group'],
+): EnvelopeFields {
+  const { method, headers, correlationId, idempotencyKey } = call
+  const redelivered = isRedelivered(message)
+  const attempt = redelivered ? Math.max(job ? 1 : 2, message.attempts) : 1
+  const storedId = message.id
+  return {
+    method,
+    headers,
+    attempt,
+    redelivered,
+    correlationId,
+    idempotencyKey,
+    storedId,
+    job,
+    ...(group && { group }),
+  }
 }

@@ -7,22 +7,21 @@ import { resultBytesMaxOf } from '../records/job-results.ts'
 import type { CountingNode, StoreCount } from '../stats/store-counter.ts'
 import { checkTransaction } from '../store/features.ts'
 import { storeMembers } from '../workers/job-channel.ts'
-import type { OpenStore } from './node-store.ts'
+import type { NodeStore } from './node-store.ts'
 import type { JobHost } from './ports.ts'
+import { parseStoredCall } from './stored-json.ts'
 
 /** A holder that is slower than this counts as one that cannot be asked. */
 const holderTimeoutMs = 1_000
 
 type Caller = AccessContext['caller']
 
-type QueriesHost = Omit<JobHost, 'calls'> & { readonly calls: Pick<JobHost['calls'], 'parse'> }
-
 /** Answers the calls of `node.jobs`, of any node, from this node's store. */
 export class StoreQueries {
-  readonly #host: QueriesHost
-  readonly #stored: () => OpenStore
+  readonly #host: JobHost
+  readonly #stored: () => NodeStore
 
-  constructor(host: QueriesHost, stored: () => OpenStore) {
+  constructor(host: JobHost, stored: () => NodeStore) {
     this.#host = host
     this.#stored = stored
   }
@@ -64,14 +63,15 @@ export class StoreQueries {
 
   /** Returns null while this node has no open store. */
   contextOf(caller: Caller): QueryContext | null {
-    const { self, scheduler, options, calls } = this.#host
+    const { self, scheduler, options } = this.#host
     const { store, outbox, sender } = this.#stored()
     if (store === null || outbox === null) return null
     return {
       ...this.accessOf(caller),
       store,
       logger: this.#host.logger,
-      parseEnvelope: calls.parse,
+      parseEnvelope: parseStoredCall,
+      writer: outbox.writer,
       nowMs: Math.floor(scheduler.wallMs()),
       expiresInMs: options.expiresInMs ?? neverExpiresInMs,
       resultBytesMax: resultBytesMaxOf(this.#host.codec),

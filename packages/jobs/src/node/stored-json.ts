@@ -3,8 +3,8 @@
  * because a stored job may have more fields, or exceed today's limits.
  */
 
-import type { StoredCall } from '@nodosum/messaging/internal'
 import { type Check, isRecord, isText, isTextMap, parseRecord } from '../json-checks.ts'
+import type { StoredCall } from '../records/stored-call.ts'
 import { upgradedWorker } from '../workers/worker-route.ts'
 
 const isNumber: Check = (value) =>

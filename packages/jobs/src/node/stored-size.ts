@@ -1,4 +1,4 @@
-import type { ApplicationId, NodeId, NodosumError } from '@nodosum/kernel'
+import type { ApplicationId, NodeId } from '@nodosum/kernel'
 import { hasTags } from '@nodosum/kernel/internal'
 import {
   type Directory,
@@ -9,43 +9,47 @@ import {
   isTooLarge,
   keyOf,
   type PeerLinks,
-  type StoredCall,
   sizeLimitOf,
   tooLarge,
 } from '@nodosum/messaging/internal'
-import type { DurableMessage } from './job-envelope.ts'
+import type { CallJob } from '../enqueue/new-job.ts'
+import type { StoredCall } from '../records/stored-call.ts'
 
 /** The lowest `messageBytesMax` that a node can have. */
 const messageBytesMin = 1_024
 
+type SizeLimit = ReturnType<typeof sizeLimitOf>
+
 /**
- * Returns an error if the message is too large to deliver; otherwise null. A receiver's limit is checked only
- * if this node has a session with that receiver.
+ * @param peerLimits returns the limits of the job's possible workers, as far as they are known
+ * @throws `MESSAGE_TOO_LARGE` if the job could not be delivered
  */
-export function storedSizeError(
-  { application, call, payload }: DurableMessage,
-  links: Pick<PeerLinks, 'get'>,
-  { directory, messageBytesMax }: Pick<Environment, 'directory' | 'messageBytesMax'>,
-): NodosumError | null {
+export function checkSize(
+  { call, payload }: CallJob,
+  bytesMax: number,
+  peerLimits: () => readonly SizeLimit[] = () => [],
+): void {
   const headerBytes = headerBytesOf(call)
-  if (!isTooLarge(payload.length, headerBytes, messageBytesMin)) return null
-  let limit = { bytesMax: messageBytesMax, where: 'here' }
-  for (const node of receiversOf(application, call, directory)) {
-    const session = links.get(node)?.session
-    const peerLimit = session === undefined ? limit : sizeLimitOf(session, messageBytesMax, false)
-    if (peerLimit.bytesMax < limit.bytesMax) limit = peerLimit
-  }
-  if (!isTooLarge(payload.length, headerBytes, limit.bytesMax)) return null
-  return tooLarge('the message', payload.length, headerBytes, limit.bytesMax, limit.where)
+  if (!isTooLarge(payload.length, headerBytes, messageBytesMin)) return
+  let limit = { bytesMax, where: 'here' }
+  for (const one of peerLimits()) if (one.bytesMax < limit.bytesMax) limit = one
+  if (isTooLarge(payload.length, headerBytes, limit.bytesMax))
+    throw tooLarge('the message', payload.length, headerBytes, limit.bytesMax, limit.where)
 }
 
-export function headerBytesOf({
-  to,
-  method,
-  headers,
-  correlationId,
-  idempotencyKey,
-}: StoredCall): number {
+/** Returns the limits of those workers with which this node has a session. */
+export function receiverLimits(
+  { application, call }: CallJob,
+  links: Pick<PeerLinks, 'get'>,
+  { directory, messageBytesMax }: Pick<Environment, 'directory' | 'messageBytesMax'>,
+): SizeLimit[] {
+  return receiversOf(application, call, directory).flatMap((node) => {
+    const session = links.get(node)?.session
+    return session === undefined ? [] : sizeLimitOf(session, messageBytesMax, false)
+  })
+}
+
+function headerBytesOf({ to, method, headers, correlationId, idempotencyKey }: StoredCall): number {
   // For a canary rule, assume the non-canary group, because its header is the longer one.
   const group = isRule(to) ? groupOf(to, () => 1) : null
   const envelope = { key: keyOf(to), group, method, headers, correlationId, idempotencyKey }

@@ -7,9 +7,11 @@ import {
   callSignal,
   checkCallOptions,
 } from '@nodosum/kernel/options/internal'
+import type { Schema } from '@nodosum/messaging'
 import {
-  type TransactionBinder,
   transactionOptions,
+  unwrap,
+  validate,
   withBoundTransaction,
 } from '@nodosum/messaging/internal'
 import { invalid } from '../job-errors.ts'
@@ -39,7 +41,6 @@ type Change =
 
 export interface JobLookupsDependencies extends StoredSchedulesDependencies {
   readonly waiters: JobWaiters
-  binder(): TransactionBinder | null
   readonly hasUnreachableStore?: () => boolean
   /** Returns the answers of the stores that have the job. @param node likely to have it */
   ask(
@@ -49,12 +50,10 @@ export interface JobLookupsDependencies extends StoredSchedulesDependencies {
       readonly node?: string | undefined
     },
   ): Promise<unknown[]>
-  /** Returns the output of the method's schema. @throws `PAYLOAD_INVALID` */
-  parse(method: QueuedMethod, part: 'result' | 'progress', value: unknown): Promise<unknown>
 }
 
 export function jobLookups(dependencies: JobLookupsDependencies): JobLookups {
-  const { ask, authorize, codec, parse, waiters, binder } = dependencies
+  const { ask, authorize, codec, waiters, producer } = dependencies
   const readers = { ...dependencies, read, readProgress, find }
   const schedules = new StoredSchedules(dependencies)
 
@@ -64,7 +63,9 @@ export function jobLookups(dependencies: JobLookupsDependencies): JobLookups {
     text?: string,
   ): Promise<unknown> {
     const decode = part === 'result' ? decodeResult : decodeValue
-    return text === undefined ? undefined : await parse(method, part, decode(codec, text))
+    if (text === undefined) return undefined
+    const [schema, value] = [method[part] as Schema | undefined, decode(codec, text)]
+    return schema && unwrap(method, part, await validate(schema, value, part))
   }
 
   /** Resolves with null for progress that no longer fits the schema, which must not hide the job. */
@@ -116,7 +117,7 @@ export function jobLookups(dependencies: JobLookupsDependencies): JobLookups {
     const call = 'jobs.get(method, id, options)'
     checkCallOptions(call, options, getOptions)
     const address = addressOf(call, method, id)
-    const found = await withBoundTransaction(binder(), options, (bound) =>
+    const found = await withBoundTransaction(producer.binder, options, (bound) =>
       (options?.withPayload ? findWithPayload : find)(address, bound),
     )
     if (found === null) return null
@@ -143,7 +144,7 @@ export function jobLookups(dependencies: JobLookupsDependencies): JobLookups {
       : ({ ...terms, verb: `${terms.verb}Message`, id: method } as const)
     authorize(`${terms.verb} ${loggedName(request)}`)
     const answers = await withBoundTransaction(
-      binder(),
+      producer.binder,
       isMethod(method) ? options : undefined,
       (bound) => ask(request, bound),
     )
@@ -182,9 +183,13 @@ export function jobLookups(dependencies: JobLookupsDependencies): JobLookups {
       return await change('reschedule', { verb: 'reschedule', dueMs }, method, id, options)
     },
     setSchedule: (method, payload, options) =>
-      withBoundTransaction(binder(), options, (bound) => schedules.set(method, payload, bound)),
+      withBoundTransaction(producer.binder, options, (bound) =>
+        schedules.set(method, payload, bound),
+      ),
     removeSchedule: (method, id, options) =>
-      withBoundTransaction(binder(), options, (bound) => schedules.remove(method, id, bound)),
+      withBoundTransaction(producer.binder, options, (bound) =>
+        schedules.remove(method, id, bound),
+      ),
     runSchedule: (method, id) => schedules.run(method, id),
     pauseSchedule: (method, id) => schedules.pause(method, id),
     resumeSchedule: (method, id) => schedules.resume(method, id),

@@ -1,6 +1,6 @@
 import type { NodeId } from '@nodosum/kernel'
 import type { AuditTally } from '@nodosum/kernel/internal'
-import type { ShownEnvelope } from '../records/job-status.ts'
+import type { StoredCall } from '../records/stored-call.ts'
 
 export interface AccessDecision {
   /** The reason for a denial, or null. */
@@ -21,11 +21,5 @@ export interface AccessRules {
   hidesJobsFrom(caller: { readonly from: NodeId; readonly identity: string | null }): boolean
 }
 
-/** Reads the fields of an envelope that queries show. Returns null if it is malformed or encrypted. */
-export type ParseEnvelope = (envelope: string) => QueriedEnvelope | null
-
-export interface QueriedEnvelope extends ShownEnvelope {
-  readonly cbor: boolean
-  readonly headers?: object | undefined
-  readonly to: unknown
-}
+/** Returns null for an envelope that is malformed or encrypted. */
+export type ParseEnvelope = (envelope: string) => StoredCall | null

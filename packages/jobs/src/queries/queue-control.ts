@@ -10,7 +10,9 @@ import {
 } from '@nodosum/kernel'
 import { listNames } from '@nodosum/kernel/internal'
 import { callChoice, callFlag, checkCallOptions } from '@nodosum/kernel/options/internal'
+import type { MessageMethod } from '@nodosum/messaging'
 import { membersOf, ownIdOption } from '@nodosum/messaging/internal'
+import type { Producer } from '../enqueue/enqueue-calls.ts'
 import { invalid } from '../job-errors.ts'
 import type { Job } from '../records/job-status.ts'
 import { requireShared } from '../store/features.ts'
@@ -23,6 +25,7 @@ import { selectionOf, selectionOptions } from './job-selection.ts'
 import { purgePages } from './kept-pages.ts'
 import type { QueryContext } from './query-context.ts'
 import type { CurrentOptions } from './refresh-options.ts'
+import { currentOptionsOf } from './refresh-options.ts'
 import { StoreFinder, type StoreFinderDependencies } from './store-finder.ts'
 
 /** Each poll reads all pauses. */
@@ -54,7 +57,7 @@ export type ControlRequest =
 export interface QueueControlDependencies
   extends StoreFinderDependencies,
     Pick<JobLookupsDependencies, 'ask' | 'authorize' | 'context' | 'random'> {
-  currentOptions(method: QueuedMethod): CurrentOptions
+  readonly producer: Pick<Producer, 'options'>
   readonly scheduler: Scheduler
   readonly timeoutMs: number
 }
@@ -240,7 +243,9 @@ export class QueueControl {
     return members
       .filter(isMethod)
       .filter(({ kind }) => kind === 'message')
-      .map((method) => this.#dependencies.currentOptions(method))
+      .map((method) =>
+        currentOptionsOf(method as MessageMethod, this.#dependencies.producer.options),
+      )
   }
 
   async #refreshSchedules(

@@ -1,10 +1,15 @@
 /** Gives stored jobs and schedules the current options of their contract, for `retryAll` with `refreshOptions`. */
+
 import { type DeadLetter, NodosumError, type StoredJob } from '@nodosum/kernel'
-import { asciiJson, type ScheduleRow } from '@nodosum/kernel/internal'
-import { type JobFeatures, type JobOptions, jobOptions } from '@nodosum/messaging/internal'
+import { asciiJson, neverExpiresInMs, type ScheduleRow } from '@nodosum/kernel/internal'
+import type { MessageMethod } from '@nodosum/messaging'
+import { type JobOptions, jobOptions } from '@nodosum/messaging/internal'
 import { attemptsLeft } from '../engine/retry-policy.ts'
+import type { Producer } from '../enqueue/enqueue-calls.ts'
+import { featuresOf } from '../enqueue/new-job.ts'
 import { isRecord, parseRecord } from '../json-checks.ts'
 import { groupLimitOf } from '../records/group-limit.ts'
+import type { JobFeatures } from '../records/stored-call.ts'
 import { type JobTemplate, scheduleKeyOf } from '../records/stored-schedule.ts'
 import { requireGroupLimits } from '../store/features.ts'
 import type { CompleteSharedJobs } from '../store/job-store.ts'
@@ -19,6 +24,14 @@ export interface CurrentOptions {
   readonly declared: JobOptions
   readonly defaults: { readonly deliveriesMax: number; readonly expiresInMs: number }
   readonly features: Pick<JobFeatures, 'keepMs' | 'hasResult' | 'keepsPayload'> | undefined
+}
+
+export function currentOptionsOf(
+  method: MessageMethod,
+  { deliveriesMax, expiresInMs = neverExpiresInMs }: Producer['options'],
+): CurrentOptions {
+  const [declared, defaults] = [method.job ?? {}, { deliveriesMax, expiresInMs }]
+  return { method: method.name, declared, defaults, features: featuresOf(method) }
 }
 
 export interface RefreshSchedulesRequest {

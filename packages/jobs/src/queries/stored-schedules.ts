@@ -2,29 +2,30 @@ import { newBootId, type Random } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 import { asciiJson, type ScheduleRow } from '@nodosum/kernel/internal'
 import { type CallOptions, checkCallOptions } from '@nodosum/kernel/options/internal'
+import type { MessageMethod } from '@nodosum/messaging'
 import {
   checkJobOptions,
   integer,
   ownIdOption,
   transactionOptions,
 } from '@nodosum/messaging/internal'
+import type { Producer } from '../enqueue/enqueue-calls.ts'
+import { jobOfSchedule, jobOfTick } from '../enqueue/job-template.ts'
+import { type JobRow, storeJobs } from '../enqueue/store-jobs.ts'
 import { invalid } from '../job-errors.ts'
 import { groupLimitOf } from '../records/group-limit.ts'
-import type { ShownEnvelope } from '../records/job-status.ts'
-import { decodeValue } from '../records/job-values.ts'
+import { decodeValue, encodeValue } from '../records/job-values.ts'
+import type { StoredCall } from '../records/stored-call.ts'
 import {
   type JobTemplate,
-  jobFromTemplate,
   keyPatternsOf,
   namesOf,
   scheduleKeyOf,
-  withSchedule,
 } from '../records/stored-schedule.ts'
 import { parseTiming, timingOptions } from '../schedules/definition.ts'
 import { ticksFrom, ticksOf } from '../schedules/timing.ts'
 import { checkTransaction, requireGroupLimits, requireShared } from '../store/features.ts'
 import type { CompleteSharedJobs } from '../store/job-store.ts'
-import { formatRoute } from '../workers/worker-route.ts'
 import { authorizeJob, authorizeSend, denialOf, writeAudit } from './job-access.ts'
 import type {
   InTransaction,
@@ -79,14 +80,7 @@ export interface StoredSchedulesDependencies {
   context(transaction?: InTransaction['transaction']): Promise<QueryContext | null>
   /** @throws `ACL_DENIED` unless this process may change jobs */
   authorize(what: string): void
-  formatEnvelope(call: ShownEnvelope): string
-  /** Validates the payload and the options. */
-  template(
-    call: string,
-    method: QueuedMethod,
-    payload: unknown,
-    options: Pick<StoredScheduleOptions, 'group' | 'headers' | 'orderingKey'>,
-  ): Promise<JobTemplate>
+  readonly producer: Producer
 }
 
 /** Reads and writes the rows of stored schedules. The engine's `Ticker` runs them. */
@@ -99,14 +93,21 @@ export class StoredSchedules {
 
   async set(method: QueuedMethod, payload: unknown, options: StoredScheduleOptions): Promise<void> {
     const call = 'jobs.setSchedule(method, payload, options)'
-    const { template, random, authorize } = this.#dependencies
+    const { producer, codec, random, authorize } = this.#dependencies
     checkJobOptions(call, options ?? null, setOptions)
     const { id, group, headers, orderingKey, transaction, ...given } = options
     const { of } = addressOf(call, method, id)
-    const job = await template(call, method, payload, { group, headers, orderingKey })
-    const value = asciiJson(JSON.stringify(job))
+    const terms = { group, headers, orderingKey }
+    const job = await jobOfSchedule(producer, call, method as MessageMethod, payload, terms)
     const { key, shared, context } = await this.#open(call, { id, of }, { transaction })
-    if (groupLimitOf(context.parseEnvelope(job.envelope) ?? {})) requireGroupLimits(context.store)
+    if (groupLimitOf(job.call)) requireGroupLimits(context.store)
+    producer.check(job)
+    const template: JobTemplate = {
+      envelope: context.writer.formatEnvelope(job.call),
+      payload: encodeValue(codec, codec.decode(job.payload, job.call.cbor), "a schedule's payload"),
+      expiresInMs: job.expiresInMs,
+    }
+    const value = asciiJson(JSON.stringify(template))
     const timing = parseTiming(given, context.nowMs, call)
     // The id is left out of the log, because it may name a customer.
     const name = `${of.application}.${of.method}`
@@ -202,25 +203,20 @@ export class StoredSchedules {
   }
 
   async runByName({ id, ...of }: ScheduleNames): Promise<string | null> {
-    const { random, authorize, formatEnvelope } = this.#dependencies
     const { key, shared, context } = await this.#open(runCall, { id, of })
-    authorize(`run a schedule of ${of.application}.${of.method}`)
+    this.#dependencies.authorize(`run a schedule of ${of.application}.${of.method}`)
     await writeAudit('schedule.trigger', key, context)
     const [row] = await shared.schedules(key, key, 1)
     if (row === undefined) return null
     const template = JSON.parse(row.value) as JobTemplate
-    const call = withSchedule(context.parseEnvelope(template.envelope) as ShownEnvelope, {
-      id,
-      plannedMs: context.nowMs,
-    })
-    const fields = {
-      id: `${newBootId(random)}.1`,
-      application: of.application,
-      envelope: formatEnvelope(call),
-      route: formatRoute({ upgraded: true }),
+    const call = context.parseEnvelope(template.envelope) as StoredCall
+    const job = jobOfTick(of.application, template, call, { id, plannedMs: context.nowMs })
+    let messageId: string | null = null
+    const write = async (rows: readonly JobRow[]): Promise<void> => {
+      for (const one of rows) if (await shared.startRun(key, one)) messageId = one.id
     }
-    const job = jobFromTemplate(template, call, fields, context.nowMs)
-    return (await shared.startRun(key, job)) ? job.id : null
+    await storeJobs(context.writer, [job], { write })
+    return messageId
   }
 
   async get(method: QueuedMethod, id: string): Promise<StoredSchedule | null> {

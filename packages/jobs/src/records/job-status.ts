@@ -2,8 +2,8 @@
 
 import type { DeadLetter, FailedDelivery, JobState, StoredJob } from '@nodosum/kernel'
 import { shownExpiry } from '@nodosum/kernel/internal'
-import type { JobFeatures } from '@nodosum/messaging/internal'
 import type { RunHistory } from './run-history.ts'
+import type { JobFeatures } from './stored-call.ts'
 
 /** A job that has not finished. Times are milliseconds since the Unix epoch. */
 export interface Job {

@@ -1,10 +1,7 @@
 /** The content of a stored schedule's row, and the jobs that it enqueues. */
 import type { MessageToStore } from '@nodosum/kernel'
 import type { RunEnd, ScheduleRow } from '@nodosum/kernel/internal'
-import type { JobFeatures } from '@nodosum/messaging/internal'
-import { groupLimitOf } from './group-limit.ts'
 import type { ShownEnvelope } from './job-status.ts'
-import { bytesOf } from './job-values.ts'
 
 /** The JSON in a row's `value`: the job that each tick enqueues. */
 export interface JobTemplate {
@@ -15,31 +12,6 @@ export interface JobTemplate {
 }
 
 type JobNames = Pick<MessageToStore, 'id' | 'application'>
-
-export function withSchedule<Call extends ShownEnvelope>(
-  call: Call,
-  schedule: JobFeatures['schedule'],
-): Call {
-  return { ...call, features: { keepMs: 0, ...call.features, schedule } }
-}
-
-export function jobFromTemplate(
-  template: JobTemplate,
-  call: ShownEnvelope & { readonly orderingKey?: string | undefined },
-  { route, ...job }: JobNames & { readonly envelope: string; readonly route: string },
-  nowMs: number,
-): MessageToStore {
-  const { priority = 0, orderingKey } = call
-  return {
-    ...job,
-    payload: bytesOf(template.payload),
-    acceptedMs: nowMs,
-    expiresMs: nowMs + template.expiresInMs,
-    dueMs: 0,
-    attempts: 0,
-    placement: { route, priority, orderingKey, groupLimit: groupLimitOf(call), isRunning: false },
-  }
-}
 
 /** Returns null unless a stored schedule has enqueued the job. */
 export function runOf(

@@ -2,13 +2,13 @@ import { type NodeId, NodosumError } from '@nodosum/kernel'
 import { PayloadCodec } from '@nodosum/kernel/codec'
 import type { JobTerms } from '@nodosum/kernel/internal'
 import { sleep } from '@nodosum/kernel/internal'
+import { contract, type JobMethod, job as jobOf } from '@nodosum/messaging'
 import { describe, expect, it, vi } from 'vitest'
+import { z } from 'zod'
 import { sharedMemoryStore } from '../../../store/src/memory/memory-store.ts'
 import type { Attempt, Work } from '../../src/attempts/attempt.ts'
-import type { JobMethod } from '../../src/attempts/ports.ts'
 import { RunningJobs } from '../../src/attempts/running-jobs.ts'
 import { WorkerDrain } from '../../src/attempts/worker-drain.ts'
-import { asInterruption } from '../../src/engine/ending.ts'
 import { completeStore } from '../../src/store/complete-store.ts'
 import { RecentResults } from '../../src/waiters/recent-results.ts'
 import type { JobChannel } from '../../src/workers/job-channel.ts'
@@ -19,6 +19,11 @@ const never = () => new Promise<never>(() => {})
 const holder = { peer: 'web' as NodeId, closed: false }
 const usualTerms = { hasSlot: true, isolation: 0, sentMs: 0, startWithinMs: 9, timeoutMs: 0 }
 const shutDown = new NodosumError('ERR_NODOSUM_SHUT_DOWN', 'this node is closed')
+
+const mail = contract('mail', {
+  send: jobOf({ payload: z.unknown() }),
+  render: jobOf({ payload: z.unknown(), result: z.unknown().refine((one) => one !== 'invalid') }),
+})
 
 interface Start extends Partial<Pick<Work, 'withKey' | 'afterFailure'>> {
   readonly terms?: Partial<JobTerms> | null
@@ -39,15 +44,6 @@ async function worker() {
     codec: new PayloadCodec({ depthMax: 8, itemsMax: 100, bytesMax: 1_000 }),
     channel: { send } as unknown as JobChannel,
     directory: { self: 'worker' as NodeId, isPresent: () => true },
-    frames: {
-      interruption: (interruption) => asInterruption(new Error(interruption.kind), interruption),
-      copyOf: (error) => error as Error,
-      refusal: (code) => new Error(code),
-    },
-    checkValue: (_method, _part, value) => {
-      if (value === 'invalid') throw new Error('no fit')
-      return value
-    },
     ...{ sessionOf: () => null, isLosingLeases: () => false },
     takeSlot: () => {
       slots.taken += 1
@@ -57,7 +53,7 @@ async function worker() {
     },
   })
   const start = (handler: (attempt: Attempt) => unknown, given: Start = {}) => {
-    const { number = 1, method = { keepMs: 0 }, withKey = null, afterFailure = () => null } = given
+    const { number = 1, method = mail.send, withKey = null, afterFailure = () => null } = given
     const terms = given.terms === null ? null : { ...usualTerms, sender: null, ...given.terms }
     const attempt = running.create({ ...job, method: 'send', number, terms, holder })
     const handle = () => attempt.runHandler(method, () => handler(attempt))
@@ -242,7 +238,7 @@ describe('Attempt', () => {
   ])('reports the result %s before it ends, if that is valid', async (value, expected, result) => {
     const { start, send } = await worker()
     const terms = { features: { isKept: true, id: '', plannedMs: 0 } }
-    const { ending } = start(() => value, { terms, method: { keepMs: 1, result: {} } })
+    const { ending } = start(() => value, { terms, method: mail.render })
     expect(await ending).toMatchObject(expected)
     expect((send.mock.lastCall as { result: string }[] | undefined)?.[1]?.result).toEqual(result)
   })

@@ -1,34 +1,19 @@
-import { isNodosumError } from '@nodosum/kernel'
-import type { EncodedPayload } from '@nodosum/kernel/codec'
 import { withBoundTransaction } from '../base/bind-transaction.ts'
 import { checkContractCall } from '../base/call-checks.ts'
 import { copiedOptions, copiedTarget } from '../base/copied-options.ts'
 import { validateOutgoing } from '../base/declared-fields.ts'
 import { declaredCause } from '../base/failure.ts'
-import { type Schema, type ValidationResult, validate } from '../base/standard-schema.ts'
-import type { JobTicket } from '../base/stored-call.ts'
+import { type Schema, validate } from '../base/standard-schema.ts'
 import type { Target } from '../base/target.ts'
 import { ContractError, withDeclaration } from '../contracts/contract-error.ts'
-import { ownOptionsOf, withGuarantee } from '../contracts/declared-guarantee.ts'
 import type { ErrorSchemas } from '../contracts/definitions.ts'
-import {
-  type EnqueueCalls,
-  type Enqueued,
-  type EnqueueOptions,
-  enqueuedOf,
-  parseEnqueue,
-  ticketOf,
-} from '../contracts/enqueue-call.ts'
-import { enqueueMany, enqueueManyCall, type PreparedJob } from '../contracts/enqueue-many.ts'
-import { payloadInvalid, type Subject, unwrap } from '../contracts/implement.ts'
-import { isJob } from '../contracts/job-definition.ts'
+import { unwrap } from '../contracts/implement.ts'
 import type {
   MessageMethod,
   MethodName,
   RequestMethod,
   StreamingMethod,
 } from '../contracts/method.ts'
-import type { Subscribers } from '../contracts/subscribers.ts'
 import type {
   TypedCalls,
   TypedRequestOptions,
@@ -39,7 +24,7 @@ import type { Environment } from '../environment/environment.ts'
 import type { RequestContract, Waiting } from '../request/request-call.ts'
 import type { StreamCall } from '../request/stream-call.ts'
 import type { Application } from './application.ts'
-import { emitCall, emitter } from './emit.ts'
+import { awaitValidation, captureOutgoing } from './checked-payload.ts'
 import type { Lane } from './lane.ts'
 
 /** The default target: any ready member, chosen again for each attempt. */
@@ -52,14 +37,10 @@ const anyTarget: Target = { kind: 'any', key: null }
  * method returns, so calls keep their order.
  */
 export function contractCalls(
-  environment: Pick<
-    Environment,
-    'codec' | 'outbox' | 'scheduler' | 'waits' | 'outgoing' | 'options'
-  >,
+  environment: Pick<Environment, 'codec' | 'outbox' | 'scheduler' | 'waits'>,
   application: (id: string) => Application,
-  subscribers: Subscribers,
-): TypedCalls & EnqueueCalls {
-  const { codec, outbox, scheduler, waits, outgoing } = environment
+): TypedCalls {
+  const { codec, outbox, scheduler } = environment
   const contracts = new WeakMap<RequestMethod, RequestContract>()
 
   /** Validates a received value. @throws `PAYLOAD_INVALID`, as a rejection if the schema is async */
@@ -72,35 +53,7 @@ export function contractCalls(
   ): unknown {
     const validation = validate(schema, value, root)
     if (!(validation instanceof Promise)) return unwrap(method, root, validation)
-    return awaitValidation(method, root, validation, waiting)
-  }
-
-  /** Resolves with a snapshot of what is sent of a value. */
-  async function capture(
-    method: MethodName,
-    schema: Schema,
-    value: unknown,
-    root: string,
-    waiting: Waiting,
-  ): Promise<EncodedPayload> {
-    const validation = validateOutgoing(codec, schema, value, root)
-    if (!(validation instanceof Promise)) return codec.take(unwrap(method, root, validation), root)
-    return (await awaitValidation(method, root, validation, waiting)) as EncodedPayload
-  }
-
-  async function awaitValidation(
-    method: Subject,
-    root: string,
-    validation: Promise<ValidationResult>,
-    { leftMs, signal }: Waiting,
-  ): Promise<unknown> {
-    try {
-      return unwrap(method, root, await waits.during(validation, leftMs, signal))
-    } catch (error) {
-      if (!isNodosumError(error, 'ERR_NODOSUM_NOT_CONNECTED')) throw error
-      const issue = `${root}: validation timed out after ${Math.round(leftMs)} ms`
-      throw payloadInvalid(method, root, [issue])
-    }
+    return awaitValidation(environment, method, root, validation, waiting)
   }
 
   /** Converts a remote error to a `ContractError` if the method declares it. */
@@ -156,7 +109,7 @@ export function contractCalls(
     const endMs = scheduler.nowMs() + leftMs
     const [target, copy] = [copiedTarget(to), copiedOptions(options)]
     const waiting = { leftMs, signal: options?.signal }
-    return awaitValidation(method, 'input', validation, waiting).then((payload) => {
+    return awaitValidation(environment, method, 'input', validation, waiting).then((payload) => {
       const left = { ...copy, timeoutMs: Math.max(1, endMs - scheduler.nowMs()) }
       return endpoint.request(target, payload, left, name, contract)
     })
@@ -169,99 +122,29 @@ export function contractCalls(
       lane: Lane,
       payload: unknown,
       options: TypedSendOptions | undefined,
-      method: string,
+      method: MessageMethod,
     ) => Promise<Result>,
-  ): (
-    method: MessageMethod,
-    payload: unknown,
-    options?: TypedSendOptions,
-    ticket?: JobTicket,
-    validated?: EncodedPayload,
-  ) => Promise<Result> {
-    return (method, payload, given, ticket, validated) => {
+  ): (method: MessageMethod, payload: unknown, options?: TypedSendOptions) => Promise<Result> {
+    return (method, payload, options) => {
       try {
-        const options = withGuarantee(method, given)
         checkContractCall(name, method, options)
-        // The options of a job are a copy by now.
-        if (name === 'send' && (ticket !== undefined || isJob(method)))
-          Object.assign(options as object, { ticket: ticket ?? ticketOf(method) })
-        if (options !== given) Object.assign(options as object, { ownOptions: ownOptionsOf(given) })
         const endpoint = application(method.application)
         const lane = options?.lane === undefined ? endpoint : endpoint.lane(options.lane)
-        if (validated !== undefined) return deliver(lane, validated, options, method.name)
         const validation = validateOutgoing(codec, method.payload, payload, 'payload')
         if (!(validation instanceof Promise))
-          return deliver(lane, unwrap(method, 'payload', validation), options, method.name)
+          return deliver(lane, unwrap(method, 'payload', validation), options, method)
         const leftMs = options?.timeoutMs ?? lane.policy.settings.sendTimeoutMs
         const waiting = { leftMs, signal: options?.signal }
-        const captured = awaitValidation(method, 'payload', validation, waiting)
+        const captured = awaitValidation(environment, method, 'payload', validation, waiting)
         const copy = copiedOptions(options)
         return withBoundTransaction(outbox.store, copy, (bound) =>
-          captured.then((snapshot) => deliver(lane, snapshot, bound, method.name)),
+          captured.then((snapshot) => deliver(lane, snapshot, bound, method)),
         )
       } catch (error) {
         return Promise.reject(error as Error)
       }
     }
   }
-
-  const send = sender('send', (lane, payload, options, method) =>
-    lane.send(options?.to ?? anyTarget, payload, options, method),
-  )
-
-  const enqueue: EnqueueCalls['enqueue'] = async (method, payload, given) =>
-    await storeJob(method, payload, parseEnqueue(method, given, scheduler.wallMs()))
-
-  async function prepare(
-    method: MessageMethod,
-    payload: unknown,
-    given: EnqueueOptions,
-  ): Promise<PreparedJob> {
-    const parsed = parseEnqueue(method, given, scheduler.wallMs(), enqueueManyCall)
-    const leftMs = application(method.application).policy.settings.sendTimeoutMs
-    const waiting = { leftMs, signal: undefined }
-    const encoded = await capture(method, method.payload, payload, 'payload', waiting)
-    return { bytes: encoded.bytes.length, store: () => storeJob(method, payload, parsed, encoded) }
-  }
-
-  async function storeJob(
-    method: MessageMethod,
-    payload: unknown,
-    { options, ticket }: ReturnType<typeof parseEnqueue>,
-    validated?: EncodedPayload,
-  ): Promise<Enqueued> {
-    const store = (changed: TypedSendOptions): Promise<unknown> =>
-      send(method, payload, changed, ticket, validated)
-    const call = {
-      kind: 'send',
-      application: method.application,
-      method: method.name,
-      payload,
-    } as const
-    return enqueuedOf(
-      (await (outgoing?.run(call, options, store) ?? store(options))) as string,
-      ticket,
-    )
-  }
-
-  const emit = emitter({
-    subscribers,
-    outgoing,
-    binder: () => outbox.store,
-    encode: (event, payload) => {
-      const validation = validateOutgoing(codec, event.payload, payload, 'payload')
-      if (!(validation instanceof Promise))
-        return codec.take(unwrap(event, 'payload', validation), 'payload')
-      const waiting = { leftMs: environment.options.sendTimeoutMs, signal: undefined }
-      return awaitValidation(event, 'payload', validation, waiting) as Promise<EncodedPayload>
-    },
-    store: async (job, given, emitted) => {
-      const parsed = parseEnqueue(job, given, scheduler.wallMs(), emitCall)
-      const ticket = { ...parsed.ticket, ...emitted.ticket }
-      const messageId = await send(job, null, parsed.options, ticket, emitted.payload)
-      return enqueuedOf(messageId as string, ticket)
-    },
-  })
 
   function stream(
     method: StreamingMethod,
@@ -273,7 +156,15 @@ export function contractCalls(
     const copied = copiedOptions(options) ?? {}
     const leftMs = copied.timeoutMs ?? endpoint.policy.settings.requestTimeoutMs
     const waiting = { leftMs, signal: copied.signal }
-    const payload = capture(method, method.input, input, 'input', waiting)
+    const payload = Promise.try(
+      captureOutgoing,
+      environment,
+      method,
+      method.input,
+      input,
+      'input',
+      waiting,
+    )
     // Avoid an unhandled rejection. The first `next()` reports the error to the caller.
     payload.catch(() => undefined)
     return endpoint.stream({
@@ -295,14 +186,12 @@ export function contractCalls(
         return Promise.reject(error as Error)
       }
     },
-    send: (method: MessageMethod, payload: unknown, options?: TypedSendOptions) =>
-      send(method, payload, options),
-    enqueue,
-    enqueueMany: (...call) => enqueueMany({ scheduler, binder: outbox.store, prepare }, ...call),
-    emit,
+    send: sender('send', (lane, payload, options, method) =>
+      lane.send(options?.to ?? anyTarget, payload, options, method.name, method),
+    ),
     broadcast: sender('broadcast', (lane, payload, options, method) =>
-      lane.broadcast(payload, options, method),
+      lane.broadcast(payload, options, method.name, method),
     ),
     stream,
-  } as TypedCalls & EnqueueCalls
+  } as TypedCalls
 }

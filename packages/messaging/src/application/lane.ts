@@ -27,6 +27,7 @@ import { cancelled } from '../base/waits.ts'
 import { fanOut, queuedCopyMs } from '../broadcast/broadcast.ts'
 import { BroadcastQueue, outcomeOf } from '../broadcast/broadcast-queue.ts'
 import { DurableBroadcasts } from '../broadcast/durable-broadcast.ts'
+import type { MessageMethod } from '../contracts/method.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { PeerLinks } from '../links/peer-links.ts'
 import { type OutgoingChain, untypedCall } from '../middleware/outgoing-middleware.ts'
@@ -106,13 +107,15 @@ export class Lane {
    * `LIMIT_PENDING`, `MEMORY_PRESSURE`, `MESSAGE_TOO_LARGE`, `PAYLOAD_INVALID`, `CANCELLED`, and
    * `CONFIG_INVALID` for an invalid target or option. With a confirmation, also `DELIVERY_UNKNOWN` and the
    * receiver's errors. For a list: the first failure, with all failed nodes in `details.failed`.
-   * @param method the contract method; set only by typed calls
+   * @param method the name of the contract method; set only by typed calls
+   * @param declared that method, whose guarantee and job options apply
    */
   send<To extends Target>(
     to: To,
     payload: unknown,
     options?: SendOptions,
     method: string | null = null,
+    declared?: MessageMethod,
   ): Promise<MessageIds<To>> {
     const { outgoing } = this.handlers
     try {
@@ -120,7 +123,7 @@ export class Lane {
       if (method === null) checkSend(to, options)
       const sent =
         outgoing === null || method !== null
-          ? this.#startSend(to, payload, options, method)
+          ? this.#startSend(to, payload, options, method, declared)
           : this.#sendThrough(outgoing, copiedTarget(to), payload, options)
       return waitingFor(sent) as Promise<MessageIds<To>>
     } catch (error) {
@@ -143,11 +146,12 @@ export class Lane {
     payload: unknown,
     options: SendOptions | undefined,
     method: string | null,
+    declared?: MessageMethod,
   ): Promise<unknown> {
     const { tracing } = this.environment
     if (tracing === null || this.handlers.policy.isControl)
-      return this.#send(to, payload, options, method)
-    return this.#sendTraced(tracing, to, payload, options, method)
+      return this.#send(to, payload, options, method, declared)
+    return this.#sendTraced(tracing, to, payload, options, method, declared)
   }
 
   #send(
@@ -155,21 +159,15 @@ export class Lane {
     payload: unknown,
     options: SendOptions | undefined,
     method: string | null,
+    declared?: MessageMethod,
   ): Promise<string | readonly string[]> {
     const { policy, codec } = this.handlers
     const idempotencyKey = options?.idempotencyKey
     const to = idempotencyKey === undefined ? given : targetWithKey(given, idempotencyKey)
     const encoded = codec.encode(payload)
-    const isDurable = options?.guarantee !== undefined || options?.transaction !== undefined
-    if (isDurable) {
-      const enqueue = this.environment.outbox.enqueuer(
-        this,
-        this.handlers,
-        toOwnedPayload(encoded),
-        options,
-        method,
-      )
-      return typeof to === 'string' || isRule(to) ? enqueue(given) : Promise.all(to.map(enqueue))
+    if (isDurable(options, declared)) {
+      const store = this.#storer(encoded, options ?? {}, method, declared, false)
+      return typeof to === 'string' || isRule(to) ? store(given) : Promise.all(to.map(store))
     }
     const confirm = options?.confirm ?? 'accepted'
     const settings = {
@@ -199,6 +197,34 @@ export class Lane {
     )
   }
 
+  /** Returns a function that stores a message with a guarantee for one target, and resolves with its id. */
+  #storer(
+    encoded: EncodedPayload,
+    options: SendOptions,
+    method: string | null,
+    declared: MessageMethod | undefined,
+    isBroadcast: boolean,
+  ): (to: Target) => Promise<string> {
+    const [{ application }, { calls }] = [this.handlers, this.environment.outbox]
+    const payload = toOwnedPayload(encoded)
+    return (to) =>
+      calls.storeMessage({
+        application,
+        method,
+        declared,
+        payload,
+        lane: this,
+        to,
+        isBroadcast,
+        options,
+      })
+  }
+
+  /** Counts a message that could not be stored. @internal */
+  countNotStored(): void {
+    this.handlers.traffic.countNotStored()
+  }
+
   /** Like `send` with `confirm: 'handled'`, but the handler may take as long as a job's. @internal */
   sendUntilHandled(to: string, payload: unknown): Promise<unknown> {
     const { codec, policy } = this.handlers
@@ -219,6 +245,7 @@ export class Lane {
     payload: unknown,
     options: SendOptions | undefined,
     method: string | null,
+    declared?: MessageMethod,
   ): Promise<string | readonly string[]> {
     const hasCopies = typeof to !== 'string' && !isRule(to) && to.length > 1
     const target = { hasCopies, to: typeof to === 'string' ? to : null }
@@ -229,7 +256,7 @@ export class Lane {
       method,
       target,
       async (snapshot, given) => {
-        const sent = await this.#send(to, snapshot, given, method)
+        const sent = await this.#send(to, snapshot, given, method, declared)
         return [sent, typeof sent === 'string' ? { messageId: sent } : { copies: sent.length }]
       },
     )
@@ -318,11 +345,12 @@ export class Lane {
     payload: unknown,
     options?: BroadcastOptions,
     method: string | null = null,
+    declared?: MessageMethod,
   ): Promise<ReadonlyMap<string, Outcome>> {
     if (method === null) checkBroadcast(options)
     const { outgoing, application } = this.handlers
     if (outgoing === null || method !== null)
-      return await this.#startBroadcast(payload, options, method)
+      return await this.#startBroadcast(payload, options, method, declared)
     return await outgoing.run(untypedCall(application, 'broadcast', payload), options, (changed) =>
       this.#startBroadcast(payload, changed, null),
     )
@@ -332,13 +360,14 @@ export class Lane {
     payload: unknown,
     options: BroadcastOptions | undefined,
     method: string | null,
+    declared?: MessageMethod,
   ): Promise<ReadonlyMap<string, Outcome>> {
     const { tracing } = this.environment
     if (tracing === null || this.handlers.policy.isControl)
-      return this.#broadcast(payload, options, method)
+      return this.#broadcast(payload, options, method, declared)
     const all = { hasCopies: true, to: null }
     return this.#traced(tracing, payload, options, method, all, async (snapshot, given) => {
-      const outcomes = await this.#broadcast(snapshot, given, method)
+      const outcomes = await this.#broadcast(snapshot, given, method, declared)
       return [outcomes, { copies: outcomes.size }]
     })
   }
@@ -347,12 +376,13 @@ export class Lane {
     payload: unknown,
     options: BroadcastOptions | undefined,
     method: string | null,
+    declared?: MessageMethod,
   ): Promise<ReadonlyMap<string, Outcome>> {
     const { view, codec } = this.environment
     const { policy } = this.handlers
     view.hasBroadcast = true
     this.environment.memberFeatures.note('broadcasts', policy.application)
-    if (!view.isStale || policy.isControl) return this.#fanOut(payload, options, method)
+    if (!view.isStale || policy.isControl) return this.#fanOut(payload, options, method, declared)
     const [snapshot, copy] = [codec.take(payload, 'payload'), copiedOptions(options)]
     return view.whenFresh(
       copy?.timeoutMs ?? policy.settings.sendTimeoutMs,
@@ -362,6 +392,7 @@ export class Lane {
           snapshot,
           copy?.timeoutMs === undefined ? copy : { ...copy, timeoutMs },
           method,
+          declared,
         ),
     )
   }
@@ -370,6 +401,7 @@ export class Lane {
     given: unknown,
     options: BroadcastOptions = {},
     method: string | null,
+    declared?: MessageMethod,
   ): Promise<ReadonlyMap<string, Outcome>> {
     const { environment } = this
     const { directory, self, outbox, messageBytesMax, scheduler } = environment
@@ -386,13 +418,13 @@ export class Lane {
       .candidates(application)
       .filter((node) => options.includeSelf === true || node !== self)
     this.#checkFanOut(targets.length)
-    const isDurable = options.guarantee !== undefined || options.transaction !== undefined
-    if (!isDurable && confirm !== 'accepted' && signal?.aborted === true) {
+    const isStored = isDurable(options, declared)
+    if (!isStored && confirm !== 'accepted' && signal?.aborted === true) {
       // Already cancelled. Nothing is sent to any receiver, so no gap notices are needed.
       return new Map(targets.map((node) => [node, outcomeOf(cancelled('send'))]))
     }
     // Recently failed nodes may only be paused or restarting, so store the message for them too.
-    const absent = isDurable ? (directory.recentlyFailed?.(application) ?? []) : []
+    const absent = isStored ? (directory.recentlyFailed?.(application) ?? []) : []
     this.#lastBroadcastMs = scheduler.nowMs()
     for (const node of directory.unreachable?.(application) ?? []) {
       if (!absent.includes(node)) this.#queue(node).skipped(this.#lastBroadcastMs)
@@ -400,24 +432,17 @@ export class Lane {
     const receivers = targets.map((node) => this.#queue(node))
     for (const receiver of receivers) receiver.addressed()
     const waitMs = options.timeoutMs ?? policy.settings.sendTimeoutMs
-    if (isDurable) {
+    if (isStored) {
       // Fail if no store is configured, even with no receivers, so that the mistake shows up early.
       if (targets.length + absent.length === 0) await outbox.open()
-      const enqueue = this.environment.outbox.enqueuer(
-        this,
-        this.handlers,
-        toOwnedPayload(payload),
-        options,
-        method,
-        true,
-      )
+      const store = this.#storer(payload, options, method, declared, true)
       const waiting = { confirm, signal, timeoutMs: waitMs }
-      return await this.durable.send(targets, absent, enqueue, waiting)
+      return await this.durable.send(targets, absent, store, waiting)
     }
     const isLonger = confirm === 'accepted' && options.timeoutMs === undefined
     const timeoutMs = isLonger ? Math.max(waitMs, queuedCopyMs) : waitMs
     const marks = envelopeBit.broadcast | nestedMark(confirm)
-    const settings = { confirm, timeoutMs, signal, marks, isDurable }
+    const settings = { confirm, timeoutMs, signal, marks, isDurable: false }
     // A call that sets `timeoutMs` has chosen how long it waits for a receiver that pauses.
     const skipsStuck = options.timeoutMs === undefined
     return await environment.view.whenWritten(
@@ -525,6 +550,10 @@ export class Lane {
     const message = `too many destinations: a lane can queue sends for at most ${this.#peers.max} nodes`
     throw new NodosumError('ERR_NODOSUM_LIMIT_PENDING', message)
   }
+}
+
+function isDurable(options: SendOptions | undefined, declared: MessageMethod | undefined): boolean {
+  return (options?.guarantee ?? options?.transaction ?? declared?.guarantee) !== undefined
 }
 
 /** Returns the `nested` envelope bit if a handler on this node is awaiting the confirmation. */

@@ -31,6 +31,8 @@ const calls = {
   lane: 'lane(name, options)',
 } as const
 
+type Guaranteed = Pick<SendOptions, 'guarantee'>
+
 const attemptsLimit = 100
 
 const callAttempts: CallOption = {
@@ -131,8 +133,8 @@ export function checkMetadata(call: string, metadata: object): void {
 }
 
 /** Rejects combinations of options that conflict. */
-function checkGuarantee(call: string, options: SendOptions): void {
-  const { guarantee, transaction, confirm, timeoutMs, signal } = options
+function checkGuarantee(call: string, options: SendOptions, declared?: Guaranteed): void {
+  const { guarantee = declared?.guarantee, transaction, confirm, timeoutMs, signal } = options
   if (guarantee === undefined && transaction === undefined) {
     for (const name of jobOnly) {
       if (options[name] === undefined) continue
@@ -172,17 +174,20 @@ export function checkBroadcast(options: BroadcastOptions | undefined): void {
 }
 
 /** A durable broadcast may wait for confirmations, unless `transaction` or `notBefore` delays delivery. */
-function checkBroadcastGuarantee(call: string, options: BroadcastOptions): void {
-  const { guarantee, transaction, notBefore } = options
+function checkBroadcastGuarantee(
+  call: string,
+  options: BroadcastOptions,
+  declared?: Guaranteed,
+): void {
+  const { guarantee = declared?.guarantee, transaction, notBefore } = options
   if (guarantee === undefined || transaction !== undefined || notBefore !== undefined) {
-    checkGuarantee(call, options)
+    checkGuarantee(call, options, declared)
   } else checkBackoff(call, options)
 }
 
 type ContractCallName =
   | 'request'
   | 'send'
-  | 'enqueue'
   | 'broadcast'
   | 'broadcastAtomic'
   | 'stream'
@@ -207,15 +212,11 @@ const typedRequestKnown: CallOptions = new Map([
   ['idempotencyKey', callKey],
   ...metadataOptions,
 ])
-const typedSendKnown: CallOptions = new Map([...sendKnown, ['to', callTarget], ['lane', callText]])
-const onlyForSend = ['guarantee', 'confirm', 'timeoutMs', 'signal']
-
-/** Has the options that `enqueue` shares with `send`. */
-export const enqueueCall: ContractCall = {
-  call: 'node.enqueue(method, payload, options)',
-  kind: 'message',
-  known: new Map([...typedSendKnown].filter(([name]) => !onlyForSend.includes(name))),
-}
+export const typedSendOptions: CallOptions = new Map([
+  ...sendKnown,
+  ['to', callTarget],
+  ['lane', callText],
+])
 
 const contractCalls: Readonly<Record<ContractCallName, ContractCall>> = {
   request: {
@@ -226,9 +227,8 @@ const contractCalls: Readonly<Record<ContractCallName, ContractCall>> = {
   send: {
     call: 'node.send(method, payload, options)',
     kind: 'message',
-    known: typedSendKnown,
+    known: typedSendOptions,
   },
-  enqueue: enqueueCall,
   broadcast: {
     call: 'node.broadcast(method, payload, options)',
     kind: 'message',
@@ -267,6 +267,19 @@ export function checkContractCall(
   options: object | undefined,
 ): void {
   const { call, kind, known } = contractCalls[name]
+  checkMethod(call, kind, method)
+  if (options === undefined) return
+  checkCallOptions(call, options, known)
+  if (name === 'send') checkGuarantee(call, options, method as Guaranteed)
+  if (name === 'broadcast') checkBroadcastGuarantee(call, options, method as Guaranteed)
+  const { to } = options as { to?: unknown }
+  if (to === undefined) return
+  checkKey(call, to, options)
+  checkTarget(call, to)
+}
+
+/** @throws `CONFIG_INVALID` unless `method` is a contract's method of that kind */
+export function checkMethod(call: string, kind: ContractCall['kind'], method: unknown): void {
   const { kind: given, application } = (method ?? {}) as { kind?: unknown; application?: unknown }
   if (typeof application !== 'string') {
     if (given === 'event') throw invalid(`${call} expects a contract method; pass an event to emit`)
@@ -279,15 +292,6 @@ export function checkContractCall(
       `${call} expects a ${kind} method, but ${application}.${its} is a ${given} method`,
     )
   }
-  if (options === undefined) return
-  checkCallOptions(call, options, known)
-  if (name === 'send') checkGuarantee(call, options)
-  if (name === 'enqueue') checkBackoff(call, options)
-  if (name === 'broadcast') checkBroadcastGuarantee(call, options)
-  const { to } = options as { to?: unknown }
-  if (to === undefined) return
-  checkKey(call, to, options)
-  checkTarget(call, to)
 }
 
 /** @throws `CONFIG_INVALID` for an invalid option */
@@ -306,7 +310,8 @@ export function checkNode(call: string, to: unknown): void {
   } else throw notATarget(call, 'to', to)
 }
 
-function checkTarget(call: string, to: unknown): void {
+/** @throws `CONFIG_INVALID` */
+export function checkTarget(call: string, to: unknown): void {
   // A node id is validated later, the first time it is used.
   if (typeof to === 'string') return
   if (Array.isArray(to)) {

@@ -8,3 +8,8 @@ import type { BootId } from '@nodosum/kernel'
 export function messageIdPrefix(from: BootId, lane: { readonly serial: number }): string {
   return `${from}.${lane.serial}.`
 }
+
+/** Whether a stored message is pinned to one of the nodes that share its store. */
+export function isPinnedId(messageId: string | null): boolean {
+  return messageId?.startsWith('pin-') === true
+}

@@ -1,10 +1,6 @@
 import type { DatabaseClient } from '@nodosum/kernel'
-import type { EncodedPayload } from '@nodosum/kernel/codec'
-import type { LaneClass } from '../ports.ts'
 import type { TransactionBinder } from './bind-transaction.ts'
-import type { SendOptions } from './call-options.ts'
 import type { GivenKey, KeyedWork, OnMocked, ScopedKey } from './stored-keys.ts'
-import type { Target } from './target.ts'
 
 /** The part of `JobsPort` that calls and handlers use. */
 export interface OutboxPort {
@@ -30,13 +26,3 @@ export interface OutboxPort {
   /** Runs a job's handler and records its idempotency key. Skips a key already recorded. */
   onceForKey(handled: ScopedKey, work: KeyedWork): Promise<void>
 }
-
-/** Returns a function that stores a message with `guarantee` for one target, and resolves with its id. */
-export type Enqueuer = (
-  lane: { readonly name: string; readonly class: LaneClass },
-  sender: { readonly application: string; readonly traffic: { countNotStored(): void } },
-  payload: EncodedPayload,
-  options: SendOptions,
-  method: string | null,
-  isBroadcast?: true,
-) => (to: Target) => Promise<string>

@@ -1,14 +1,9 @@
-import { type CallOptions, callFlag } from '@nodosum/kernel/options/internal'
-import { checkJobOptions } from '../base/bullmq-options.ts'
-import { checkContractCall, enqueueCall } from '../base/call-checks.ts'
-import { copyOf } from '../base/copied-options.ts'
-import { invalid } from '../base/failure.ts'
-import { ownIdOption } from '../base/job-options.ts'
+import type { EncodedPayload } from '@nodosum/kernel/codec'
+import type { SendOptions } from '../base/call-options.ts'
 import type { InputOf, Schema } from '../base/standard-schema.ts'
-import type { JobTicket } from '../base/stored-call.ts'
-import type { TargetRule } from '../base/target.ts'
+import type { Target, TargetRule } from '../base/target.ts'
+import type { LaneClass } from '../ports.ts'
 import type { EventDefinition } from './event.ts'
-import { attemptsOption, isJob, withAttempts } from './job-definition.ts'
 import type { MessageMethod } from './method.ts'
 import type { TypedSendOptions } from './typed-calls.ts'
 
@@ -95,65 +90,21 @@ export interface EnqueueCalls extends EnqueueCall {
   ): Promise<Enqueued[]>
 }
 
-const delayMsMax = 3_153_600_000_000
-
-export const enqueueOptions: CallOptions = new Map([
-  ['id', ownIdOption],
-  ['group', ownIdOption],
-  ['replace', callFlag],
-  ['attempts', attemptsOption],
-  [
-    'delayMs',
-    {
-      takes: 'a number of milliseconds, up to 100 years',
-      accepts: (value) => typeof value === 'number' && value <= delayMsMax,
-    },
-  ],
-  ...enqueueCall.known,
-])
-
-/** Translates the arguments of `enqueue` into those of `send`. @throws `CONFIG_INVALID` */
-export function parseEnqueue(
-  method: MessageMethod,
-  given: EnqueueOptions | undefined,
-  wallMs: number,
-  call: string = enqueueCall.call,
-): { readonly options: TypedSendOptions; readonly ticket: JobTicket | undefined } {
-  checkJobOptions(call, given, enqueueOptions)
-  const { id, group, replace = false, delayMs, ...rest } = withAttempts(call, copyOf(given ?? {}))
-  checkContractCall('enqueue', method, rest)
-  if (replace && id === undefined) throw invalid(`${call}: replace requires id`)
-  if (id !== undefined && rest.idempotencyKey !== undefined)
-    throw invalid(`${call} takes either id or idempotencyKey`)
-  if (delayMs !== undefined && rest.notBefore !== undefined)
-    throw invalid(`${call} takes either delayMs or notBefore`)
-  if (Array.isArray(rest.to))
-    throw invalid(`${call}: to cannot be a list; enqueue one job for each node`)
-  const notBefore =
-    Number(delayMs) > 0 ? new Date(Math.ceil(wallMs + Number(delayMs))) : rest.notBefore
-  const options = { ...rest, notBefore, guarantee: 'at-least-once' } as const
-  const ticket =
-    group === undefined ? ticketOf(method) : { ...ticketOf(method), group: group.toWellFormed() }
-  if (id === undefined) return { options, ticket }
-  const features = { keepMs: 0, ...ticket?.features, id: id.toWellFormed() }
-  return { options, ticket: { ...ticket, features, ownId: { replaces: replace, status: 'added' } } }
+/** A message with a `guarantee`, for one target. */
+export interface DurableMessage {
+  readonly application: string
+  readonly method: string | null
+  /** Undefined if the call has no contract. */
+  readonly declared: MessageMethod | undefined
+  readonly payload: EncodedPayload
+  readonly lane: { readonly name: string; readonly class: LaneClass }
+  readonly to: Target
+  readonly isBroadcast: boolean
+  readonly options: SendOptions
 }
 
-export function ticketOf(method: MessageMethod): JobTicket | undefined {
-  if (!isJob(method)) return undefined
-  return {
-    features: {
-      keepMs: method.keepMs,
-      hasResult: method.result && true,
-      keepsPayload: method.keepPayload,
-    },
-  }
-}
-
-export function enqueuedOf(messageId: string, ticket: JobTicket | undefined): Enqueued {
-  return {
-    id: ticket?.features?.id ?? messageId,
-    messageId,
-    status: ticket?.ownId?.status ?? 'added',
-  }
+/** All that messaging knows of how jobs are stored. */
+export interface EnqueuePort extends EnqueueCalls {
+  /** Resolves with the message's id. */
+  storeMessage(message: DurableMessage): Promise<string>
 }

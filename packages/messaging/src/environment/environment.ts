@@ -1,8 +1,9 @@
 import type { NodeId, Tracing } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 import type { NodeContext } from '../base/node-context.ts'
-import type { Enqueuer, OutboxPort } from '../base/outbox-port.ts'
+import type { OutboxPort } from '../base/outbox-port.ts'
 import { Waits } from '../base/waits.ts'
+import type { EnqueuePort } from '../contracts/enqueue-call.ts'
 import { IdempotentCalls } from '../idempotency/idempotent-calls.ts'
 import type { HandlerMiddleware } from '../middleware/handler-middleware.ts'
 import type { OutgoingChain } from '../middleware/outgoing-middleware.ts'
@@ -47,7 +48,7 @@ export interface Environment extends NodeContext {
   /** Counts the messages that are looking for another node, or have had to wait for their key's owner. */
   readonly rerouting: { messages: number }
   /** Stores jobs. */
-  readonly outbox: OutboxPort & { readonly enqueuer: Enqueuer }
+  readonly outbox: OutboxPort & { readonly calls: EnqueuePort }
   /** Null without middleware and an error hook. */
   readonly middleware: HandlerMiddleware | null
   /** Null without outgoing middleware. */

@@ -3,8 +3,7 @@ import { checkContractCall, checkMetadata } from '../base/call-checks.ts'
 import type { SendOptions } from '../base/call-options.ts'
 import { copiedOptions } from '../base/copied-options.ts'
 import type { OutboxPort } from '../base/outbox-port.ts'
-import { withGuarantee } from '../contracts/declared-guarantee.ts'
-import type { MessageMethod, MethodName } from '../contracts/method.ts'
+import type { MethodName } from '../contracts/method.ts'
 import type { TypedCalls } from '../contracts/typed-calls.ts'
 import type { AdapterMark } from './adapter-mark.ts'
 import { Chain, type Next } from './chain.ts'
@@ -94,7 +93,7 @@ export class OutgoingChain {
     const unary =
       (kind: 'request' | 'send' | 'broadcast') =>
       async (method: MethodName, payload: unknown, options?: Metadata): Promise<unknown> => {
-        checkContractCall(kind, method, withGuarantee(method as MessageMethod, options))
+        checkContractCall(kind, method, options)
         const perform = calls[kind] as (...args: unknown[]) => unknown
         return await this.run(describe(kind, method, payload), options, (changed) =>
           perform(method, payload, changed),

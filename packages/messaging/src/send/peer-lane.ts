@@ -12,7 +12,6 @@ import { toOwnedPayload } from '@nodosum/kernel/codec/internal'
 import type { TableSizes } from '@nodosum/kernel/internal'
 import { limitReached, notConnected, reasonOf } from '../base/failure.ts'
 import { messagingLimit } from '../base/limit.ts'
-import { deliveryMsMax } from '../base/stored-call.ts'
 import { cancelled } from '../base/waits.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { LocalLane, LocalLaneClass } from '../links/local-lane.ts'
@@ -25,6 +24,9 @@ import type { NodeLoad } from '../routing/node-load.ts'
 import type { TopicLaneListener } from '../session/topic-lane-listener.ts'
 import type { Confirmation, DeliveryCounters, Watcher } from '../stats/delivery-ledger.ts'
 import { methodOf } from '../wire/envelope.ts'
+
+/** How long the confirmation of a durable message may take. */
+export const deliveryMsMax = 86_400_000
 
 export interface SendSettings {
   readonly confirm: 'accepted' | 'received' | 'handled'

@@ -1,16 +1,18 @@
 /** Messaging's one port for messages with a `guarantee`. `@nodosum/jobs` implements it. */
+
 import type { ApplicationId, NodeId } from '@nodosum/kernel'
 import type { TableSizes } from '@nodosum/kernel/internal'
 import { invalid, refusal } from '../base/failure.ts'
 import type { ClusterLimits } from '../base/job-options.ts'
-import type { Enqueuer, OutboxPort } from '../base/outbox-port.ts'
+import type { OutboxPort } from '../base/outbox-port.ts'
+import type { EnqueuePort } from '../contracts/enqueue-call.ts'
 import type { Implementation } from '../contracts/implement.ts'
 import type { JobBridge, JobReceiver } from '../receive/job-bridge.ts'
 import { messageFrame } from '../wire/message-frames.ts'
 
 export interface JobsPort {
   readonly outbox: OutboxPort
-  readonly enqueuer: Enqueuer
+  readonly calls: EnqueuePort
   readonly receiver: JobBridge
   /** Whether this node is about to start or settle jobs. */
   hasDueJobs(): boolean
@@ -57,12 +59,12 @@ const noJobs: JobsPort = {
     ...{ open: rejectCall, firstTime: rejectCall, firstTimeOfKey: rejectCall },
     onceForKey: async (_key, work) => void (await work.run()),
   },
-  enqueuer:
-    (_lane, { traffic }) =>
-    () => {
-      traffic.countNotStored()
-      return rejectCall()
-    },
+  calls: {
+    enqueue: rejectCall,
+    enqueueMany: rejectCall,
+    emit: rejectCall,
+    storeMessage: rejectCall,
+  },
   receiver: (_runner, outcomes) => ({
     take: ({ sequence, envelope }) => {
       if (envelope.storedId === null) return false
@@ -105,8 +107,8 @@ export class JobsSlot implements OutboxPort {
   readonly onceForKey: OutboxPort['onceForKey'] = (key, work) =>
     this.port.outbox.onceForKey(key, work)
 
-  get enqueuer(): Enqueuer {
-    return this.port.enqueuer
+  get calls(): EnqueuePort {
+    return this.port.calls
   }
 
   readonly receiver: JobBridge = (runner, outcomes) => {

@@ -19,6 +19,7 @@ import { type AtomicBroadcastOptions, captureMessage } from '../application/capt
 import { contractCalls } from '../application/contract-calls.ts'
 import { type NamedCall, requestByName } from '../application/request-by-name.ts'
 import { checkContractCall } from '../base/call-checks.ts'
+import { waitingFor } from '../base/current-handler.ts'
 import { invalid } from '../base/failure.ts'
 import { jobsApplication } from '../base/jobs-application.ts'
 import type { NodeContext } from '../base/node-context.ts'
@@ -138,12 +139,12 @@ export class MessagingService {
     this.#links = new PeerLinks(this.#environment, sessions)
     this.subscribers = new Subscribers(options.subscribers)
     // Look up `application` on each call, because the test cluster replaces that method to record sends.
-    const typed = contractCalls(this.#environment, (id) => this.application(id), this.subscribers)
+    const typed = contractCalls(this.#environment, (id) => this.application(id))
     this.calls = {
       ...(this.#environment.outgoing?.wrap(typed) ?? typed),
-      enqueue: typed.enqueue,
-      enqueueMany: typed.enqueueMany,
-      emit: typed.emit,
+      enqueue: (...call) => waitingFor(outbox.calls.enqueue(...call)),
+      enqueueMany: (...call) => waitingFor(outbox.calls.enqueueMany(...call)),
+      emit: (...call) => waitingFor(outbox.calls.emit(...call)),
       // Handlers publish, and topics deliver to handlers, so one of the two is looked up late.
       publish: (...args) => this.topics.publish(...args),
     }

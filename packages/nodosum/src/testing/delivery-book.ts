@@ -158,6 +158,11 @@ export function brief(payload: unknown): string {
 const depthMax = 128
 const codec = new PayloadCodec({ depthMax, itemsMax: 1_000_000, bytesMax: Number.MAX_SAFE_INTEGER })
 
+/** Returns a stored payload as its handler receives it. */
+export function decoded(bytes: Uint8Array, cbor: boolean): unknown {
+  return codec.decode(bytes, cbor)
+}
+
 /** Returns a comparison key that is the same for equal payloads, before and after encoding. */
 export function keyOf(payload: unknown): string {
   if (isBytes(payload)) return `bytes ${copyOf(payload).toString('hex')}`

@@ -19,7 +19,7 @@ import type { MemoryLocks } from './memory-locks.ts'
 import type { MemoryNetwork } from './memory-network.ts'
 import { testCredentials } from './test-credentials.ts'
 import type { TestStores } from './test-stores.ts'
-import { watchMessaging } from './watch-messaging.ts'
+import { watchJobs, watchMessaging } from './watch-messaging.ts'
 
 export const testPort = 6_969
 
@@ -90,6 +90,7 @@ export class TestMember {
       openLocks,
       // Event loop delay is not monitored, because all nodes share one event loop.
       watch: (messaging) => watchMessaging(messaging, this.id, book),
+      watchJobs: (jobs) => watchJobs(jobs, this.id, book),
       openNetwork: async (dependencies) => {
         const opened = await network.open(process, dependencies)
         silence = () => {

@@ -9,7 +9,7 @@ import type { Sessions } from './sessions.ts'
 import { storeOf } from './store.ts'
 
 export function createJobs(
-  { config, nodeId, logger }: Base,
+  { config, nodeId, logger, ports }: Base,
   security: NodeSecurity,
   { afterSessions }: Sessions,
   { messaging }: Messaging,
@@ -42,5 +42,6 @@ export function createJobs(
     jobs.relayStored(
       config.payloadKeys === undefined ? storeApplication : encryptedStoreApplication,
     )
+  ports.watchJobs?.(jobs)
   return jobs
 }

@@ -1,5 +1,6 @@
 import { hostname } from 'node:os'
 import { join } from 'node:path'
+import type { JobService } from '@nodosum/jobs'
 import type { LockStore, Random, Scheduler } from '@nodosum/kernel'
 import { systemRandom, systemScheduler } from '@nodosum/kernel/node'
 import type { MessagingService } from '@nodosum/messaging'
@@ -33,6 +34,7 @@ export interface NodePorts {
   setLogLevel?(level: LogLevel): void
   /** Called with the messaging service before it is used. */
   watch?(messaging: MessagingService): void
+  watchJobs?(jobs: JobService): void
 }
 
 export function findCredentials(config: NodeConfig, random: Random): Promise<Credentials> {

@@ -1,4 +1,4 @@
-import { type NodeId, NodosumError, type StoredMessage } from '@nodosum/kernel'
+import { NodosumError, type StoredMessage } from '@nodosum/kernel'
 import { ByteReader } from '@nodosum/kernel/internal'
 import { PermanentError, RetryAfterError } from '@nodosum/messaging/internal'
 import { describe, expect, it } from 'vitest'
@@ -9,8 +9,14 @@ import {
   failureBody,
 } from '../../../messaging/src/wire/message-frames.ts'
 import { message } from '../../../store/src/conformance/messages.ts'
+import {
+  endingOf,
+  interruptionError,
+  isRedelivered,
+  refusalError,
+  unservedError,
+} from '../../src/attempts/job-frames.ts'
 import type { Interruption } from '../../src/engine/ending.ts'
-import { endingOf, isRedelivered, jobFrames } from '../../src/node/job-frames.ts'
 
 const stored: StoredMessage = { ...message('a'), position: 1, attempts: 1, failures: [] }
 const failedWith = (code: string): StoredMessage => ({
@@ -27,7 +33,6 @@ describe('isRedelivered', () => {
   })
 })
 
-const frames = jobFrames('worker' as NodeId)
 const frameOf = (thrown: unknown) =>
   decodeFailure(new ByteReader(failureBody(jobFailure(thrown)))) as Failure
 const received = (thrown: unknown) => endingOf(errorOf(frameOf(thrown), 'worker'))
@@ -57,18 +62,18 @@ describe('an ending', () => {
       { code: '', remoteCode: 'NODOSUM_KEY_MOVED', name: 'JobReturned' },
     ],
   ])('%j reaches the holder unchanged', (interruption, frame) => {
-    expect(frameOf(frames.interruption(interruption))).toMatchObject(frame)
-    expect(received(frames.interruption(interruption))).toMatchObject(interruption)
+    expect(frameOf(interruptionError(interruption))).toMatchObject(frame)
+    expect(received(interruptionError(interruption))).toMatchObject(interruption)
   })
 
   it.each([
     [new TypeError('no'), { kind: 'failed', isPermanent: false, error: { name: 'TypeError' } }],
     [new PermanentError('no'), { kind: 'failed', isPermanent: true }],
     [new RetryAfterError(7), { kind: 'failed', retryAfterMs: 7 }],
-    [frames.refusal('ERR_NODOSUM_PAYLOAD_INVALID', 'no fit'), { kind: 'failed' }],
-    [frames.refusal('ERR_NODOSUM_OVERLOAD', 'busy'), { kind: 'refused', retryAfterMs: 100 }],
-    [frames.refusal('ERR_NODOSUM_NO_HANDLER', 'none'), { kind: 'refused', needsOtherNode: false }],
-    [frames.unsupported('not from you'), { kind: 'refused', needsOtherNode: true }],
+    [refusalError('ERR_NODOSUM_PAYLOAD_INVALID', 'no fit'), { kind: 'failed' }],
+    [refusalError('ERR_NODOSUM_OVERLOAD', 'busy'), { kind: 'refused', retryAfterMs: 100 }],
+    [refusalError('ERR_NODOSUM_NO_HANDLER', 'none'), { kind: 'refused', needsOtherNode: false }],
+    [unservedError('not from you'), { kind: 'refused', needsOtherNode: true }],
   ])('follows from %s', (thrown, ending) => {
     expect(received(thrown)).toMatchObject(ending)
   })

@@ -1,15 +1,19 @@
 import { isNodosumError, type Scheduler } from '@nodosum/kernel'
 import { catchRejection, sleep } from '@nodosum/kernel/internal'
-import { type TransactionBinder, withBoundTransaction } from '../base/bind-transaction.ts'
-import { copiedOptions } from '../base/copied-options.ts'
-import { invalid } from '../base/failure.ts'
+import type {
+  Enqueued,
+  EnqueueManyOptions,
+  EnqueueOptions,
+  MessageMethod,
+} from '@nodosum/messaging'
 import {
-  type Enqueued,
-  type EnqueueManyOptions,
-  type EnqueueOptions,
-  parseEnqueue,
-} from './enqueue-call.ts'
-import type { MessageMethod } from './method.ts'
+  checkMethod,
+  copiedOptions,
+  type TransactionBinder,
+  withBoundTransaction,
+} from '@nodosum/messaging/internal'
+import { invalid } from '../job-errors.ts'
+import { checkedOptions } from './new-job.ts'
 
 export const enqueueManyCall = 'enqueueMany(method, payloads, options)'
 
@@ -21,30 +25,25 @@ const sampleJobs = 8
 const keptBatchesMax = 8
 
 /** A job that is validated and encoded. */
-export interface PreparedJob {
+interface PreparedJob {
   readonly bytes: number
   store(): Promise<Enqueued>
 }
 
-interface EnqueueManyDependencies {
-  readonly scheduler: Scheduler
-  readonly binder: TransactionBinder | null
-  prepare(
-    method: MessageMethod,
-    payload: unknown,
-    options: EnqueueOptions,
-  ): PreparedJob | Promise<PreparedJob>
-}
-
 type Job = PreparedJob & Pick<EnqueueOptions, 'id' | 'orderingKey'>
 
-/** Implements `enqueueMany` for nodes and job clients. */
+/** Prepares all jobs, and then stores them in batches. */
 export async function enqueueMany(
-  { scheduler, binder, prepare }: EnqueueManyDependencies,
+  {
+    scheduler,
+    binder,
+  }: { readonly scheduler: Scheduler; readonly binder: TransactionBinder | null },
   method: MessageMethod,
   payloads: readonly unknown[],
   options: EnqueueManyOptions<never> = {},
+  prepare: (payload: unknown, options: EnqueueOptions) => Promise<PreparedJob>,
 ): Promise<Enqueued[]> {
+  checkMethod(enqueueManyCall, 'message', method)
   if (!Array.isArray(payloads)) throw invalid(`${enqueueManyCall}: payloads must be an array`)
   if (!isObject(options)) throw invalid(`${enqueueManyCall}: options must be an object`)
   const { each, ...given } = copiedOptions(options)
@@ -54,7 +53,7 @@ export async function enqueueMany(
     if ((given as EnqueueOptions)[name] !== undefined)
       throw invalid(`${enqueueManyCall}: jobs cannot share one ${name}; return it from each`)
   }
-  parseEnqueue(method, { ...given, replace: undefined }, 0, enqueueManyCall)
+  checkedOptions(enqueueManyCall, { ...given, replace: undefined }, 0)
   const all = Array.from(payloads)
 
   return await withBoundTransaction(binder, given, async (shared) => {
@@ -71,7 +70,7 @@ export async function enqueueMany(
         if (each !== undefined) owns[index] = copiedOptions(own)
         const merged = copiedOptions({ ...shared, ...own })
         const { id, orderingKey } = merged
-        return { ...(await prepare(method, all[index], merged)), id, orderingKey }
+        return { ...(await prepare(all[index], merged)), id, orderingKey }
       } catch (error) {
         if (isNodosumError(error)) Object.assign(error, { details: { ...error.details, index } })
         throw error

@@ -15,14 +15,12 @@
 import {
   type ErrorCode,
   isNodosumError,
-  type NodeId,
   type NodosumError,
   type StoredMessage,
 } from '@nodosum/kernel'
 import { rangesToSend, utf8Decode, utf8Encode, withoutStack } from '@nodosum/kernel/internal'
 import {
   delivererDeniedCode,
-  errorOf,
   type Failure,
   isServerDenial,
   jobFailure,
@@ -39,7 +37,6 @@ import {
   stoppedCode,
   unservedFailure,
 } from '@nodosum/messaging/internal'
-import type { JobFrames } from '../attempts/ports.ts'
 import { asInterruption, type Ending, type Interruption } from '../engine/ending.ts'
 import { parseRecord } from '../json-checks.ts'
 
@@ -78,22 +75,27 @@ class JobPostponed extends ReadyFailure {
   override readonly name: string = 'JobPostponed'
 }
 
-export function jobFrames(self: NodeId): JobFrames {
-  return {
-    endingOf,
-    interruption: (interruption) => {
-      const Thrown = interruption.kind === 'postponed' ? JobPostponed : ReadyFailure
-      return asInterruption(new Thrown(failureOf(interruption)), interruption)
-    },
-    // A stack would retain the objects of its frames.
-    copyOf: (error) => {
-      const failure = shortFailure(jobFailure(error))
-      return withoutStack(() => new ReadyFailure(failure))
-    },
-    refusal: (code, message) => new ReadyFailure(refusal(code, message)),
-    unsupported: (message) => new ReadyFailure(unservedFailure(message)),
-    asReceived: (error) => (error instanceof ReadyFailure ? errorOf(error.failure, self) : error),
-  }
+/** Returns the error that ends an attempt in this way. */
+export function interruptionError(interruption: Interruption): Error {
+  const Thrown = interruption.kind === 'postponed' ? JobPostponed : ReadyFailure
+  return asInterruption(new Thrown(failureOf(interruption)), interruption)
+}
+
+/** Returns an error that sends the same frame as a handler's, but is not logged and retains nothing of the run. */
+export function copiedFailure(error: unknown): Error {
+  const failure = shortFailure(jobFailure(error))
+  // A stack would retain the objects of its frames.
+  return withoutStack(() => new ReadyFailure(failure))
+}
+
+/** Returns an error whose code the caller gets, in place of `REMOTE_ERROR`. */
+export function refusalError(code: ErrorCode, message: string): Error {
+  return new ReadyFailure(refusal(code, message))
+}
+
+/** Rejects the node that asks, rather than the job. */
+export function unservedError(message: string): Error {
+  return new ReadyFailure(unservedFailure(message))
 }
 
 function failureOf(interruption: Interruption): Failure {

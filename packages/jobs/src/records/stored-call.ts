@@ -1,10 +1,4 @@
-import type { LaneClass } from '../ports.ts'
-import type { EventBatch } from './event-batch.ts'
-import type { JobOptions } from './job-options.ts'
-import type { Target } from './target.ts'
-
-/** Timeout of one delivery attempt. */
-export const deliveryMsMax = 86_400_000
+import type { JobOptions, LaneClass, Target } from '@nodosum/messaging'
 
 /** The envelope of a job, stored as JSON beside the payload. */
 export interface StoredCall extends Omit<JobOptions, 'expiresInMs'> {
@@ -37,15 +31,6 @@ export interface StoredCall extends Omit<JobOptions, 'expiresInMs'> {
   readonly subscribers?: string | undefined
 }
 
-/** What `job()` and `enqueue` add to the options of a send, once those have been checked. */
-export interface JobTicket {
-  readonly features?: JobFeatures | undefined
-  readonly group?: string | undefined
-  readonly ownId?: OwnIdTerms | undefined
-  /** Set on the jobs of an event. */
-  readonly batch?: EventBatch | undefined
-}
-
 /** The part of an envelope that marks a job of `job()`, or one with the caller's own id. */
 export interface JobFeatures {
   /** How long the finished job is kept. */
@@ -56,15 +41,4 @@ export interface JobFeatures {
   readonly id?: string | undefined
   /** For a tick of a stored schedule. */
   readonly schedule?: { readonly id: string; readonly plannedMs: number } | undefined
-}
-
-/** The terms of one `enqueue` with the caller's own id. The store's answer is written to `status`. */
-export interface OwnIdTerms {
-  readonly replaces: boolean
-  status: 'added' | 'kept' | 'replaced'
-}
-
-/** Whether the job is pinned to one of the nodes that share a store. See `MessageStore.due`. */
-export function isPinnedId(messageId: string | null): boolean {
-  return messageId?.startsWith('pin-') === true
 }

@@ -1,0 +1,167 @@
+/**
+ * `enqueue`, `enqueueMany` and `emit`, for nodes and job clients. They await nothing that is ready, so that a job
+ * reaches a transaction before the caller's COMMIT.
+ */
+
+import type { DatabaseClient, Scheduler } from '@nodosum/kernel'
+import type { EncodedPayload } from '@nodosum/kernel/codec'
+import { type CallOptions, described } from '@nodosum/kernel/options/internal'
+import type {
+  EmitOptions,
+  EnqueueCalls,
+  Enqueued,
+  EventDefinition,
+  MessageMethod,
+} from '@nodosum/messaging'
+import {
+  checkJobOptions,
+  checkMethod,
+  copiedOptions,
+  type Environment,
+  isEvent,
+  type Subscribers,
+  type TransactionBinder,
+  withBoundTransaction,
+} from '@nodosum/messaging/internal'
+import { invalid } from '../job-errors.ts'
+import type { StoredCall } from '../records/stored-call.ts'
+import { enqueueMany, enqueueManyCall } from './enqueue-many.ts'
+import {
+  type CallJob,
+  type CheckedOptions,
+  checkedOptions,
+  enqueueOptions,
+  type JobSubject,
+  newJob,
+} from './new-job.ts'
+
+const emitCall = 'emit(event, payload, options)'
+const emitNames = ['transaction', 'orderingKey', 'group', 'headers', 'correlationId']
+const emitOptions: CallOptions = new Map(
+  [...enqueueOptions].filter(([name]) => emitNames.includes(name)),
+)
+
+/** What differs between a node and a job client. */
+export interface Producer {
+  /** How errors name the object that has the calls. */
+  readonly name: 'node' | 'client'
+  readonly scheduler: Scheduler
+  readonly options: Parameters<typeof newJob>[2]
+  readonly subscribers: Subscribers
+  readonly outgoing: Environment['outgoing']
+  /** This process, as the access rules of a worker see it. */
+  readonly sender: StoredCall['sender']
+  /** Null until the store is open. */
+  readonly binder: TransactionBinder | null
+  /** Validates and encodes a payload. It returns a promise only if the schema does. */
+  encode(
+    subject: MessageMethod | EventDefinition,
+    payload: unknown,
+  ): EncodedPayload | Promise<EncodedPayload>
+  /** @throws `CONFIG_INVALID` for an invalid name */
+  laneOf(application: string, name: string | undefined): JobSubject['lane']
+  /** @throws if this process may not store the job, or if no worker could receive it */
+  check(job: CallJob): void
+  /** Runs `check` on each job, and passes them to `storeJobs`. */
+  store(jobs: readonly CallJob[], transaction: DatabaseClient | undefined): Promise<Enqueued[]>
+}
+
+export function enqueueCalls(producer: Producer): EnqueueCalls {
+  const { scheduler, subscribers, outgoing } = producer
+  const enqueueCall = `${producer.name}.enqueue(method, payload, options)`
+
+  function withPayload<Result>(
+    subject: MessageMethod | EventDefinition,
+    payload: unknown,
+    store: (encoded: EncodedPayload) => Promise<Result>,
+  ): Promise<Result> {
+    const encoded = producer.encode(subject, payload)
+    return encoded instanceof Promise ? encoded.then(store) : store(encoded)
+  }
+
+  /** Runs `store` inside the outgoing middleware, with the caller's transaction bound. */
+  async function storeOne(
+    { application, name: method }: MessageMethod,
+    payload: unknown,
+    options: CheckedOptions,
+    store: (options: CheckedOptions) => Promise<Enqueued[]>,
+  ): Promise<Enqueued> {
+    if (outgoing === null)
+      return (await withBoundTransaction(producer.binder, options, store))[0] as Enqueued
+    // A middleware that skips the call leaves this as it is.
+    let result = { id: options.id ?? null, messageId: null, status: 'added' } as unknown as Enqueued
+    await outgoing.run({ kind: 'send', application, method, payload }, options, async (changed) => {
+      result = (await store(changed))[0] as Enqueued
+      return result.messageId
+    })
+    return result
+  }
+
+  const enqueue: EnqueueCalls['enqueue'] = async (method, payload, given) => {
+    checkMethod(enqueueCall, 'message', method)
+    const checked = checkedOptions(enqueueCall, given, scheduler.wallMs())
+    return await storeOne(method, payload, checked, (options) =>
+      withPayload(method, payload, (encoded) => {
+        const job = contractJob(producer, enqueueCall, method, encoded, options)
+        return producer.store([job], options.transaction)
+      }),
+    )
+  }
+
+  const emit: EnqueueCalls['emit'] = async (event, payload, given) => {
+    if (!isEvent(event)) {
+      const { application, name } = Object(event) as Partial<MessageMethod>
+      const what = application ? `the method ${application}.${name}` : described(event)
+      throw invalid(`${emitCall} expects the result of event(), not ${what}`)
+    }
+    checkJobOptions(emitCall, given, emitOptions)
+    const methods = subscribers.of(event)
+    const store = (options: EmitOptions): Promise<Enqueued[]> =>
+      withPayload(event, payload, async (encoded) => {
+        const jobs = methods.map((method) => ({
+          ...contractJob(producer, emitCall, method, encoded, options),
+          isOfEvent: true,
+        }))
+        return jobs.length === 0 ? [] : await producer.store(jobs, options.transaction)
+      })
+    const options = copiedOptions(given ?? {})
+    if (outgoing === null) return await withBoundTransaction(producer.binder, options, store)
+    // Once for the event. Around each job, a middleware that runs calls in turn would wait for ever.
+    const call = { kind: 'send', application: event.name, method: null, payload } as const
+    // A middleware that skips the call returns null.
+    return (await outgoing.run(call, options, store)) ?? []
+  }
+
+  return {
+    enqueue,
+    emit,
+    enqueueMany: (method, payloads, shared) =>
+      enqueueMany(producer, method, payloads, shared, async (payload, given) => {
+        const checked = checkedOptions(enqueueManyCall, given, scheduler.wallMs())
+        const encoded = await producer.encode(method, payload)
+        const jobOf = (options: CheckedOptions): CallJob =>
+          contractJob(producer, enqueueManyCall, method, encoded, options)
+        producer.check(jobOf(checked))
+        return {
+          bytes: encoded.bytes.length,
+          store: () =>
+            storeOne(method, payload, checked, (options) =>
+              producer.store([jobOf(options)], options.transaction),
+            ),
+        }
+      }),
+  }
+}
+
+/** Builds the job of a contract's method. */
+export function contractJob(
+  producer: Producer,
+  call: string,
+  declared: MessageMethod,
+  payload: EncodedPayload,
+  options: CheckedOptions,
+): CallJob {
+  const { application, name: method } = declared
+  const lane = producer.laneOf(application, options.lane)
+  return newJob({ call, application, method, declared, payload, lane }, options, producer.options)
+}
