@@ -101,12 +101,12 @@ export class StoredSchedules {
     const job = await jobOfSchedule(producer, call, method as MessageMethod, payload, terms)
     const { key, shared, context } = await this.#open(call, { id, of }, { transaction })
     if (groupLimitOf(job.call)) requireGroupLimits(context.store)
-    producer.check(job)
     const template: JobTemplate = {
       envelope: context.writer.formatEnvelope(job.call),
       payload: encodeValue(codec, codec.decode(job.payload, job.call.cbor), "a schedule's payload"),
       expiresInMs: job.expiresInMs,
     }
+    producer.check(job)
     const value = asciiJson(JSON.stringify(template))
     const timing = parseTiming(given, context.nowMs, call)
     // The id is left out of the log, because it may name a customer.
