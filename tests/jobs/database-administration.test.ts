@@ -64,9 +64,9 @@ async function open(source: StoreSource) {
 }
 
 /** Lets a store do what it would do a minute from now. */
-function maintainLater(store: { maintain?(): void }): void {
+function maintainLater(store: Awaited<ReturnType<StoreSource['open']>>): void {
   const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 60_000)
-  store.maintain?.()
+  store.shared?.queues.maintain()
   clock.mockRestore()
 }
 
@@ -207,7 +207,7 @@ it('keeps the id of a truncated store, and names one that was recreated', async 
   const truncate = `TRUNCATE ${[...tables, 'migrations'].map((name) => `nodosum.${name}`).join()}`
   for (const reset of [`${truncate}; ${postgresSchema}`, truncate]) {
     await sql(reset)
-    expect((await open(store)).queues?.sharedId).toBe(running.queues?.sharedId)
+    expect((await open(store)).shared?.id).toBe(running.shared?.id)
   }
   maintainLater(running)
   await expect.poll(() => sql('TABLE nodosum.version')).toEqual(version)

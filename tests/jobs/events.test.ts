@@ -202,18 +202,6 @@ describe('on SQLite', () => {
       ['billing', 'mail'].flatMap((name) => Array(8 - refused.length).fill(name)),
     )
   })
-
-  it('a custom store that cannot write atomically refuses events, and still takes jobs', async () => {
-    const path = join(scratch(), 'jobs')
-    const open = async (id: string) =>
-      Object.assign(await openSqliteStore(path + id), { appendAll: undefined as never })
-    const { web, pending } = await start({ stores: async () => (id) => ({ open: () => open(id) }) })
-    await expect(web.emit(placed, { id: 'a' })).rejects.toMatchObject(
-      code('CONFIG_INVALID', 'appendAll'),
-    )
-    await web.enqueue(billing.invoice, { id: 'a' })
-    expect(await pending()).toHaveLength(1)
-  })
 })
 
 it('outgoing middleware runs once for an event, and its headers reach every subscriber', async () => {

@@ -240,7 +240,9 @@ describe.each([
     })
     const blocked = jobs.send(['held', 'never'], { orderingKey: 'stuck\0' })
     if (kind === 'SQLite')
-      return await expect(blocked).rejects.toThrow(/orderingKey requires a shared store/)
+      return await expect(blocked).rejects.toThrow(
+        /orderingKey requires a store that all nodes share/,
+      )
     await blocked
     for (const key of ['a', 'b']) await jobs.send(numbered(key, 10), { orderingKey: key })
     await jobs.started(22)

@@ -226,8 +226,8 @@ describe.each(names)('%s', (name) => {
 
   for (const conformanceTest of storeConformanceTests) {
     it(conformanceTest.name, async () => {
-      const { client } = await openEmpty()
-      const harness = { open: () => postgresStore(client).open() }
+      const { client, inTransaction } = await openEmpty()
+      const harness = { open: () => postgresStore(client).open(), inTransaction }
       await expect(conformanceTest.run(harness)).resolves.toBeUndefined()
     })
   }

@@ -1,5 +1,5 @@
 import { type Logger, type MessageStore, type StoredMessage, silentLogger } from '@nodosum/kernel'
-import { silentAudit } from '@nodosum/kernel/internal'
+import { acceptStore, silentAudit } from '@nodosum/kernel/internal'
 import { systemRandom, systemScheduler } from '@nodosum/kernel/node'
 import { defineOptions } from '@nodosum/kernel/options'
 import { checkFunction } from '@nodosum/kernel/options/internal'
@@ -26,10 +26,11 @@ export function openOutbox(given: OpenOutboxOptions): Outbox {
   const { store, deliver, logger = silentLogger, ...options } = given
   checkFunction('openOutbox({ deliver })', deliver, 'which handles one message')
   const table = defineOptions({ name: 'openOutbox', schema: z.strictObject(outboxFields) })
+  const parsed = table.parse(options)
   return new Outbox({
-    store,
+    store: acceptStore(store),
     self: crypto.randomUUID(),
-    options: table.parse(options),
+    options: parsed,
     scheduler: systemScheduler(),
     random: systemRandom(),
     logger,

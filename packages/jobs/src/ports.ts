@@ -3,6 +3,7 @@ import type {
   DeadLetter,
   FailedDelivery,
   Logger,
+  MessageStore,
   Random,
   Scheduler,
   StoredMessage,
@@ -15,7 +16,6 @@ import type { EncodedStatus, Progress } from './records/job-status.ts'
 import type { RunHistory } from './records/run-history.ts'
 import type { JobFeatures } from './records/stored-call.ts'
 import type { CountingNode } from './stats/store-counter.ts'
-import type { JobStore } from './store/job-store.ts'
 
 /** The envelope fields that the outbox reads. The whole envelope is stored as JSON and passed to `deliver`. */
 export interface Envelope {
@@ -85,7 +85,7 @@ export interface OutboxDependencies<
   Call = never,
   Letter extends DeadLetterSummary = DeadLetterSummary,
 > {
-  readonly store: JobStore
+  readonly store: MessageStore
   /** The node id, which identifies this node's pinned messages and keys in a shared store. */
   readonly self: string
   /** Read on each use, so changes take effect immediately. */

@@ -13,8 +13,6 @@ import { z } from 'zod'
 import type { Ending } from '../src/engine/ending.ts'
 import { type OutboxOptions, outboxFields } from '../src/options.ts'
 import type { DeliveryFailure, Envelope, OutboxDependencies } from '../src/ports.ts'
-import { completeStore } from '../src/store/complete-store.ts'
-import type { JobStore } from '../src/store/job-store.ts'
 
 export const defaults: OutboxOptions = z.object(outboxFields).parse({})
 export const noJitter: Random = { ...seededRandom('jobs'), float: () => 0 }
@@ -70,11 +68,11 @@ function endingOf(failure: DeliveryFailure): Ending {
 
 /** `deliver` fails by rejecting with a `DeliveryFailure`. */
 export function outboxDependencies(
-  store: MessageStore | JobStore,
+  store: MessageStore,
   scheduler: Scheduler,
 ): Omit<OutboxDependencies<Envelope>, 'deliver'> {
   return {
-    store: completeStore(store),
+    store: store,
     scheduler,
     self: 'a',
     options: defaults,

@@ -1,5 +1,5 @@
+import type { JobRecord } from '@nodosum/kernel'
 import { PayloadCodec } from '@nodosum/kernel/codec'
-import type { JobRecord } from '@nodosum/kernel/internal'
 import { expect, it } from 'vitest'
 import type { QueryContext } from '../src/queries/query-context.ts'
 import { readOutcomes, readSnapshot } from '../src/queries/result-reads.ts'

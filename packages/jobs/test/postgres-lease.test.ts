@@ -4,7 +4,6 @@ import { message } from '../../store/src/conformance/messages.ts'
 import { createPostgresTables, postgresStore } from '../../store/src/index.ts'
 import { simulatedScheduler } from '../../testkit/src/index.ts'
 import { Lease } from '../src/engine/lease.ts'
-import { completeStore } from '../src/store/complete-store.ts'
 
 const server = onePostgres()
 const renewEveryMs = 10_000
@@ -25,13 +24,13 @@ async function delivering(jobLeaseMs?: number, attempts = 0) {
   onTestFinished(() => store.close())
   const scheduler = simulatedScheduler()
   const lease = new Lease(
-    completeStore(store),
+    store,
     scheduler,
     () => scheduler.nowMs(),
     (error) => expect.unreachable(String(error)),
   )
   const claim = async (nowMs: number) => {
-    const queue = (await store.queues?.poll(nowMs))?.ready[0]
+    const [queue = expect.unreachable()] = (await store.queues.poll(nowMs)).ready
     const [claimed] = await store.due({
       queue,
       nowMs,

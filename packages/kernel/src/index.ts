@@ -3,20 +3,43 @@ export type { ControlCaller } from './contracts/control-access.ts'
 export type { ControlChannel } from './contracts/control-channel.ts'
 export type { DeclaredLocals, HandlerLocals } from './contracts/handler-locals.ts'
 export type { HealthCheck, HealthProblem } from './contracts/health.ts'
-export type { JobCounts, JobQueues, JobState, QueueName } from './contracts/job-queues.ts'
+export type {
+  JobCounts,
+  JobQueues,
+  JobState,
+  Placement,
+  QueueName,
+} from './contracts/job-queues.ts'
+export type { JobRecord, JobRecords, KeptLists } from './contracts/job-records.ts'
 export type { JobReport } from './contracts/job-report.ts'
 export type { KeyProvider, PayloadKey } from './contracts/key-provider.ts'
 export type { LockStore } from './contracts/lock-store.ts'
 export type {
+  ClaimTerms,
   DeadLetterFilter,
+  GroupTally,
   HandledKey,
+  ListHint,
   MessageStore,
+  NewestRows,
   Settlement,
   StoreSource,
   StoreStats,
+  StoreTables,
 } from './contracts/message-store.ts'
 export type { SecretSource } from './contracts/secret-source.ts'
 export type { LaneClass } from './contracts/session.ts'
+export type {
+  JobSnapshot,
+  RunEnd,
+  ScheduleRow,
+  ScheduleTick,
+  SharedJobs,
+  SharedQueues,
+  StoredRun,
+  StoreTransactions,
+  UniqueKey,
+} from './contracts/shared-jobs.ts'
 export type { DatabaseClient, SqlClient } from './contracts/sql-client.ts'
 export type {
   DeadLetter,

@@ -1,5 +1,6 @@
 /** For Nodosum's own packages. Nothing here is covered by the compatibility promises. */
 
+export { acceptStore, missingMembers } from './contracts/accept-store.ts'
 export {
   type AuditAction,
   type AuditRecord,
@@ -19,23 +20,9 @@ export { packFailure, unpackFailure } from './contracts/failure-text.ts'
 export { healthCheck, healthLevel, listNames } from './contracts/health.ts'
 export { mergeCounts, noJobs } from './contracts/job-counts.ts'
 export { copyExpiresInMs, neverExpiresInMs, shownExpiry } from './contracts/job-expiry.ts'
-export type { Placement } from './contracts/job-queues.ts'
-export type {
-  JobRecord,
-  JobRecords,
-  JobSnapshot,
-  KeptLists,
-  RunEnd,
-  ScheduleRow,
-  ScheduleTick,
-  SharedJobs,
-  StoredRun,
-  UniqueKey,
-} from './contracts/job-records.ts'
 export type { JobTerms } from './contracts/job-terms.ts'
 export type { LockAttempt, LockClaim } from './contracts/lock-store.ts'
 export { revokedSuffix } from './contracts/lock-store.ts'
-export type { GroupTally, ListHint, NewestRows } from './contracts/message-store.ts'
 export type { NodeRegistration, NodeRegistry, RegisteredNode } from './contracts/node-registry.ts'
 export type { ServerRules } from './contracts/server-rules.ts'
 export type { LaneKind, LaneRefusal, UnknownOutcome } from './contracts/session.ts'

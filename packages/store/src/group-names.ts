@@ -4,8 +4,8 @@
  * A row's key is the start of what follows `"group":"`. It is empty if the text has that twice, as with a header of
  * that name, or is encrypted. So a key only selects candidates, and the reader of the envelopes decides.
  */
-import type { MessageStore } from '@nodosum/kernel'
-import { asciiJson, type GroupTally } from '@nodosum/kernel/internal'
+import type { GroupTally, MessageStore } from '@nodosum/kernel'
+import { asciiJson } from '@nodosum/kernel/internal'
 
 /** A partial index, and its key. A statement must repeat both to use it. */
 interface GroupName {

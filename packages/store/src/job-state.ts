@@ -1,6 +1,5 @@
 /** Derives the state that users see from a pending row. The two forms must agree. */
-import type { JobState, StoredMessage } from '@nodosum/kernel'
-import type { Placement } from '@nodosum/kernel/internal'
+import type { JobState, Placement, StoredMessage } from '@nodosum/kernel'
 
 export function jobStateOf(
   { dueMs, runAtMs, attempts }: StoredMessage,

@@ -1,5 +1,7 @@
 /** Applies a `ListHint` in SQL. An encrypted envelope is not JSON, and passes whatever the text is. */
-import { asciiJson, type ListHint } from '@nodosum/kernel/internal'
+
+import type { ListHint } from '@nodosum/kernel'
+import { asciiJson } from '@nodosum/kernel/internal'
 
 type Value = string | number | null
 

@@ -12,7 +12,8 @@ import type {
   StoredJob,
   StoredMessage,
 } from '@nodosum/kernel'
-import { type JobRecord, mergeCounts, noJobs, type Placement } from '@nodosum/kernel/internal'
+import { type JobRecord, NodosumError, type Placement } from '@nodosum/kernel'
+import { mergeCounts, noJobs } from '@nodosum/kernel/internal'
 import type { SqlRow } from './postgres/sql-statement.ts'
 
 /** The smallest value of the `priority` column. */
@@ -20,6 +21,13 @@ export const lowestPriority = -2_147_483_648
 
 /** The placement of a job that was stored without one. */
 export const unrouted: Placement = { route: 'unrouted', priority: 0, isRunning: false }
+
+/** What `claimForHandoff` of a shared store throws. */
+export function noHandoffError(): NodosumError {
+  const message =
+    'cannot hand off the jobs of a shared store: open it on the node that is to run them'
+  return new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+}
 
 /** Omitted filter fields are bound as null. */
 export function filterValues(filter: DeadLetterFilter): (string | number | null)[] {

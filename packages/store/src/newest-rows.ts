@@ -1,5 +1,5 @@
 /** What the SQL stores share to read their newest pending jobs. */
-import type { NewestRows } from '@nodosum/kernel/internal'
+import type { NewestRows } from '@nodosum/kernel'
 import { jobOf } from './message-rows.ts'
 import type { SqlRow } from './postgres/sql-statement.ts'
 

@@ -1,11 +1,8 @@
 /** How the stores keep the lists of kept jobs among their other records. */
-import type { JobQueues } from '@nodosum/kernel'
-import type { JobRecord } from '@nodosum/kernel/internal'
+import type { JobRecord } from '@nodosum/kernel'
 
 /** Starts the id of each entry. In PostgreSQL, the cluster follows. */
 export const listScope = 'kept '
-
-export type CountWithKept = NonNullable<JobQueues['countWithKept']>
 
 export function inScope(entries: readonly JobRecord[], scope: string = listScope): JobRecord[] {
   return entries.map((entry) => ({ ...entry, id: scope + entry.id }))

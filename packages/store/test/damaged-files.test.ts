@@ -75,7 +75,7 @@ function change(path: string, edit: (bytes: Buffer) => Buffer | undefined): void
 async function opened(path: string) {
   const store = await openSqliteStore(path, {}, 5)
   const wanted = { nowMs: 10_000, untilMs: 20_000, limit: 5_000, bytesMax: 1e9 }
-  const found = new Set((await store.due(wanted)).map(({ id }) => id))
+  const found = new Set((await store.claimForHandoff(wanted)).map(({ id }) => id))
   await store.append(message('new'))
   let keys = 0
   for (let at = 0; at < ids.length; at += 10) {

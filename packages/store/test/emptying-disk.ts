@@ -7,7 +7,7 @@ import { execFileSync } from 'node:child_process'
 import { appendFileSync, rmSync, statSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import { openSqliteStore } from '@nodosum/store'
-import { message } from '../src/conformance/messages.ts'
+import { claimDue, message } from '../src/conformance/messages.ts'
 import { ack, deadLetter, fill, retryAt, settleAll } from './fill.ts'
 
 const [, , directory = '', cause = '', payloadBytes = ''] = process.argv
@@ -31,7 +31,12 @@ const { accepted, error } = await fill(first, Number(payloadBytes))
 takeFreeSpace()
 const retried = await settleAll(first, nowMs, retryAt(nowMs + 1))
 takeFreeSpace()
-await first.due({ nowMs: nowMs + 1, untilMs: 2 * nowMs, limit: 1_024, bytesMax: 1e9 })
+await claimDue(first, {
+  nowMs: nowMs + 1,
+  untilMs: Number.MAX_SAFE_INTEGER,
+  limit: 1_024,
+  bytesMax: 1e9,
+})
 await first.close()
 
 // A file from an earlier release has no reserve: the store opens, and works once a little space is free.

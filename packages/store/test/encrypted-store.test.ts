@@ -6,8 +6,7 @@ import type { StoredMessage as Kept, KeyProvider, MessageStore } from '@nodosum/
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { openOutbox } from '../../jobs/src/index.ts'
-import { storeConformanceTests } from '../src/conformance/index.ts'
-import { message, text } from '../src/conformance/messages.ts'
+import { claimDue, message, text } from '../src/conformance/messages.ts'
 import {
   createPostgresTables,
   encryptedStore,
@@ -57,20 +56,11 @@ function reopened(): (keys: KeyProvider | null, sender?: string) => Promise<Mess
 
 /** Claims all due messages and returns them with the store's problem, if any. */
 async function take(store: MessageStore, nowMs = 50) {
-  const due = await store.due({ ...wanted, nowMs, untilMs: nowMs + 1_000 })
+  const due = await claimDue(store, { ...wanted, nowMs, untilMs: nowMs + 1_000 })
   return due.map(({ id, payload, attempts }) => `${id}: ${text(payload)}, ${attempts}`)
 }
 
 describe('an encrypted store', () => {
-  for (const conformanceTest of storeConformanceTests) {
-    it(`conforms: ${conformanceTest.name}`, async () => {
-      const path = join(scratch(), 'messages.db')
-      const keys = new Keys()
-      const open = async () => encryptedStore(await openSqliteStore(path, {}, 0), keys, 'a')
-      await expect(conformanceTest.run({ open })).resolves.toBeUndefined()
-    })
-  }
-
   it('writes no plaintext to the file or to a backup', async () => {
     const directory = scratch()
     const open = async (keys: KeyProvider | null) =>
@@ -153,7 +143,7 @@ describe('an encrypted store', () => {
       nowMs += 20_000
       const store = await open(other)
       await store.append(message('readable'))
-      const [readable, ...others] = await store.due({ ...wanted, nowMs })
+      const [readable, ...others] = await claimDue(store, { ...wanted, nowMs })
       expect([readable?.id, ...others]).toEqual(['readable'])
       expect(store.figures).toMatchObject({
         pending: 2,
@@ -197,7 +187,7 @@ describe('an encrypted store', () => {
     for (const id of ['sound', 'moved', 'changed']) await first.append(message(id))
     await first.close()
     const raw = await openSqliteStore(path, {}, 0)
-    const [sound, moved, changed] = (await raw.due(wanted)) as [Kept, Kept, Kept]
+    const [sound, moved, changed] = (await claimDue(raw, wanted)) as [Kept, Kept, Kept]
     const payload = Uint8Array.from(changed.payload, (byte, at) => (at === 20 ? byte ^ 1 : byte))
     for (const { position } of [sound, moved, changed]) {
       await raw.settle(position, { kind: 'delivered' })
@@ -208,7 +198,7 @@ describe('an encrypted store', () => {
     await raw.close()
     const store = encryptedStore(await openSqliteStore(path, {}, 0), keys, 'b')
     onTestFinished(() => store.close())
-    expect((await store.due(wanted)).map(({ id }) => id)).toEqual(['sound'])
+    expect((await claimDue(store, wanted)).map(({ id }) => id)).toEqual(['sound'])
     const dead = await store.deadLetters({}, { after: 0, limit: 10 })
     expect(dead.map(({ id, reason }) => [id, reason])).toEqual([
       ['moved', 'ERR_NODOSUM_STORE_CORRUPT'],
@@ -247,7 +237,7 @@ describe('an encrypted store', () => {
     await store.close()
     const raw = await openSqliteStore(path, {}, 0)
     onTestFinished(() => raw.close())
-    const [found] = await raw.due(wanted)
+    const [found] = await claimDue(raw, wanted)
     expect(() => JSON.parse(String(found?.envelope))).toThrow(SyntaxError)
   })
 })
@@ -297,7 +287,7 @@ describe('an encrypted store in PostgreSQL', () => {
     // Use the real time, because old keys are deleted.
     const times = { nowMs: Date.now(), sinceMs: 0 }
     expect(await first.recordKey(handled, times, pool)).toBeNull()
-    const [taken] = await second.due(wanted)
+    const [taken] = await claimDue(second, wanted)
     expect([taken?.envelope, text(taken?.payload)]).toEqual([
       '{"headers":"planted"}',
       'planted payload',

@@ -1,5 +1,5 @@
 import type { Settlement, StoredMessage } from '@nodosum/kernel'
-import { message } from '../src/conformance/messages.ts'
+import { claimDue, message } from '../src/conformance/messages.ts'
 import type { SqliteStore } from '../src/index.ts'
 
 /** Appends messages until the store rejects one, and returns how many it accepted and the error. */
@@ -29,7 +29,7 @@ export async function settleAll(
 ): Promise<number> {
   const wanted = { nowMs, untilMs: Number.MAX_SAFE_INTEGER, limit: 1_024, bytesMax: 33_554_432 }
   for (let count = 0; ;) {
-    const due = await store.due(wanted)
+    const due = await claimDue(store, wanted)
     if (due.length === 0) return count
     await Promise.all(due.map((one) => store.settle(one.position, settlementOf(one))))
     count += due.length

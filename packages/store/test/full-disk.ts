@@ -29,7 +29,7 @@ const after = await store.append(message('after')).then(() => 'taken', String)
 await store.close()
 const again = await openSqliteStore(path)
 const wanted = { nowMs: 10_000, untilMs: 20_000, limit: 10_000, bytesMax: 1e9 }
-const kept = new Set((await again.due(wanted)).map(({ id }) => id))
+const kept = new Set((await again.claimForHandoff(wanted)).map(({ id }) => id))
 const missing = confirmed.filter((id) => !kept.has(id))
 await again.close()
 process.stdout.write(JSON.stringify({ code, confirmed: confirmed.length, missing, after }))

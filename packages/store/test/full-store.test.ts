@@ -6,7 +6,7 @@ import { promisify } from 'node:util'
 import { describe, expect, it } from 'vitest'
 import { requireNamespaces } from '../../../tools/test-support/src/system-programs.ts'
 import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
-import { message } from '../src/conformance/messages.ts'
+import { claimDue, message } from '../src/conformance/messages.ts'
 import { openSqliteStore } from '../src/index.ts'
 import { ack, deadLetter, fill, retryAt, settleAll } from './fill.ts'
 import { scratch } from './scratch.ts'
@@ -26,7 +26,12 @@ describe('a store at bytesMax', () => {
       expect(first.figures.bytes).toBeGreaterThan(0.9 * bytesMax)
       expect(first.figures.bytes).toBeLessThan(1.02 * bytesMax)
       expect(await settleAll(first, nowMs, retryAt(nowMs + 1))).toBe(accepted)
-      await first.due({ nowMs: nowMs + 1, untilMs: 2 * nowMs, limit: accepted, bytesMax })
+      await claimDue(first, {
+        nowMs: nowMs + 1,
+        untilMs: Number.MAX_SAFE_INTEGER,
+        limit: accepted,
+        bytesMax,
+      })
       await first.close()
       const second = await openSqliteStore(path, { bytesMax }, nowMs + 2)
       expect(await settleAll(second, nowMs + 2, ack)).toBe(accepted)

@@ -1,6 +1,5 @@
 import { join } from 'node:path'
-import type { MessageStore } from '@nodosum/kernel'
-import type { JobRecords, ScheduleRow, SharedJobs } from '@nodosum/kernel/internal'
+import type { MessageStore, ScheduleRow, SharedJobs } from '@nodosum/kernel'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { message } from '../src/conformance/messages.ts'
@@ -30,7 +29,7 @@ const stores = {
 async function open(kind: keyof typeof stores) {
   const store: MessageStore = await stores[kind]()
   onTestFinished(() => store.close())
-  const records = store.records as JobRecords
+  const records = store.records
   const write = (id: string, name: string, expiresMs: number, value = 'a') =>
     records.write({ id, name, value, expiresMs }, false)
   const namesOf = async (id: string) => (await records.read(id)).map(({ name }) => name)
@@ -173,7 +172,7 @@ it('a tick fires although a rival holds its row for a moment, and its neighbour 
 it.each(['SQLite', 'PostgreSQL'] as const)(
   '%s counts a kept job once if it has finished again after a crash',
   async (kind) => {
-    const { records } = await open(kind)
+    const { records, store } = await open(kind)
     for (const [id, finishedMs] of [
       ['a.1', 1],
       ['a.1', 2],
@@ -184,6 +183,6 @@ it.each(['SQLite', 'PostgreSQL'] as const)(
       const attached = { details: [], entries }
       await records.write({ id, name: 'outcome', value: '{}', expiresMs, attached }, false)
     }
-    expect(await records.lists?.count?.('all', 0)).toBe(2)
+    expect((await store.queues.countWithKept(0, 'al')).kept).toEqual([['all', 2]])
   },
 )

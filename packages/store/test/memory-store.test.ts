@@ -1,14 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { storeConformanceTests } from '../src/conformance/index.ts'
 import { memoryStore } from '../src/memory/memory-store.ts'
 
 describe('the in-memory store', () => {
-  for (const conformanceTest of storeConformanceTests) {
-    it(conformanceTest.name, async () => {
-      await expect(conformanceTest.run(memoryStore())).resolves.toBeUndefined()
-    })
-  }
-
   it('invalidates the previous handle when it is reopened', async () => {
     const source = memoryStore()
     const first = await source.open()

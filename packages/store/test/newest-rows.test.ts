@@ -1,7 +1,6 @@
 // @module-tag ci
 import { join } from 'node:path'
-import type { MessageStore } from '@nodosum/kernel'
-import type { NewestRows } from '@nodosum/kernel/internal'
+import type { MessageStore, NewestRows } from '@nodosum/kernel'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
 import { message } from '../src/conformance/messages.ts'

@@ -1,7 +1,12 @@
 // @module-tag ci
 /** The store's own statements beside the locks that its calls take in an app's transaction. */
-import type { DatabaseClient, JobQueues, StoredMessage } from '@nodosum/kernel'
-import type { JobRecords, SharedJobs } from '@nodosum/kernel/internal'
+import type {
+  DatabaseClient,
+  JobQueues,
+  JobRecords,
+  SharedJobs,
+  StoredMessage,
+} from '@nodosum/kernel'
 import type pg from 'pg'
 import { expect, it, onTestFinished } from 'vitest'
 import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
@@ -74,7 +79,7 @@ const calls: Record<string, Call> = {
   removeSchedule: ({ shared }, client) => shared.removeSchedule('daily', client),
   'a step': ({ shared }, client) => shared.beginStep(record('a~1', 'step 1'), client),
   'an outcome': ({ records }, client) => records.write(record('a~2', 'outcome'), false, client),
-  firstTime: async ({ store }, client) => await store.firstTime?.(client, 'mail', 'a~1'),
+  firstTime: ({ shared }, client) => shared.transactions.firstTime(client, 'mail', 'a~1'),
   'an idempotency key': ({ store }, client) =>
     store.recordKey(
       { application: 'mail', key: 'k', fingerprint: '' },
@@ -123,10 +128,10 @@ it.each(Object.keys(calls))(
     await shared.claimSchedules(2, 3, 9)
     await shared.fire([{ schedule, nextMs: 9, job: on.job('tick') }])
     await Promise.all([
-      queues.recoverKeys?.(Date.now()),
-      queues.raisePriority?.('mail', ['a~2'], 1),
+      shared.queues.recoverKeys(Date.now()),
+      queues.raisePriority('mail', ['a~2'], 1),
       records.prune(Date.now()),
-      store.prune?.(),
+      store.forgetKeys(0),
     ])
     if (/kept|replace|cancel|reschedule/.test(name)) expect(await startMore()).not.toContain('a~2')
 

@@ -76,7 +76,7 @@ it('reports the jobs of a stopped cluster, and runs them once they are moved', a
   const ready = await blue.outbox.enqueue(job)
   await addDeadLetters('blue', 1_000, 1_000)
   const store = await source.open({ cluster: 'green' })
-  expect(await store.queues?.abandoned?.(Date.now())).toEqual([])
+  expect(await store.shared?.queues.abandoned(Date.now())).toEqual([])
 
   await blueRow?.close()
   const green = await runningOutbox({ open: async () => store }, often)
@@ -107,8 +107,8 @@ it('without a table of nodes in use, reports another cluster only when its jobs 
   })
   const green = await source.open({ cluster: 'green' })
   onTestFinished(() => green.close())
-  expect(await green.queues?.abandoned?.(Date.now())).toEqual([])
-  expect(await green.queues?.abandoned?.(Date.now() + 3_600_000)).toEqual([
+  expect(await green.shared?.queues.abandoned(Date.now())).toEqual([])
+  expect(await green.shared?.queues.abandoned(Date.now() + 3_600_000)).toEqual([
     { cluster: 'blue', count: 1 },
   ])
 })

@@ -25,7 +25,7 @@ async function blockedKey(schema: string, expiresInMs = dayMs) {
   }
   const workAt = async (minute: number) => {
     const nowMs = startMs + minute * 60_000
-    await store.queues?.recoverKeys?.(nowMs)
+    await store.shared?.queues.recoverKeys(nowMs)
     const [queue] = (await store.queues?.poll(nowMs))?.ready ?? []
     if (queue) await store.due({ queue, nowMs, untilMs: nowMs + dayMs, limit: 9, bytesMax: 999 })
     return queue?.route

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type pg from 'pg'
 import { describe, expect, it } from 'vitest'
 import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
-import { message } from '../src/conformance/messages.ts'
+import { claimDue, message } from '../src/conformance/messages.ts'
 import { createPostgresTables, postgresStore, type SqlClient } from '../src/index.ts'
 import { postgresSchema } from '../src/postgres/postgres-schema.ts'
 
@@ -43,7 +43,7 @@ describe('the PostgreSQL store', () => {
     await Promise.all(
       stores.map(async (store) => {
         for (;;) {
-          const due = await store.due(wanted)
+          const due = await claimDue(store, wanted)
           if (due.length === 0 && taken.length === 300) return
           taken.push(...due.map(({ id }) => id))
         }
@@ -53,22 +53,10 @@ describe('the PostgreSQL store', () => {
     for (const store of stores) await store.close()
   })
 
-  it('reserves a pinned message for its node until it expires', async () => {
-    const store = await postgresStore(await emptied()).open()
-    for (const id of ['pin-a.1', 'pin-b.1', 'free']) await store.append(message(id))
-    const claimedByA = async (nowMs: number): Promise<string[]> => {
-      const wanted = { nowMs, untilMs: 999_999, limit: 9, bytesMax: 999, pinnedPrefix: 'pin-a.' }
-      return (await store.due(wanted)).map(({ id }) => id)
-    }
-    expect(await claimedByA(1_000)).toEqual(['pin-a.1', 'free'])
-    expect(await claimedByA(message('').expiresMs)).toEqual(['pin-b.1'])
-    await store.close()
-  })
-
   it('deduplicates a message within a transaction', async () => {
     const pool = await emptied()
     const store = await postgresStore(pool).open()
-    const first = async (id: string) => store.firstTime?.(pool, 'shop', id)
+    const first = async (id: string) => store.shared?.transactions.firstTime(pool, 'shop', id)
     expect([await first('a'), await first('a'), await first('b')]).toEqual([true, false, true])
     const concurrent = await Promise.all(Array.from({ length: 20 }, () => first('c')))
     expect(concurrent.filter(Boolean)).toHaveLength(1)
@@ -82,7 +70,7 @@ describe('the PostgreSQL store', () => {
       [Date.now() - 120_000, Date.now()],
     )
     const store = await postgresStore(pool, { handledKeptMs: 60_000 }).open()
-    await store.due({ nowMs: 1_000, untilMs: 2_000, limit: 10, bytesMax: 1_000 })
+    await store.forgetKeys(0)
     const left = async () => (await pool.query('SELECT id FROM nodosum.handled')).rows
     await expect.poll(left).toEqual([{ id: 'new' }])
     await store.close()
@@ -98,7 +86,7 @@ describe('the PostgreSQL store', () => {
     await pool.query(
       "INSERT INTO nodosum.handled SELECT 'shop', unnest(ARRAY['pending', 'dead', 'finished']), 1",
     )
-    await store.prune?.()
+    await store.forgetKeys(0)
     const { rows } = await pool.query('SELECT id FROM nodosum.handled ORDER BY id')
     expect(rows).toEqual([{ id: 'dead' }, { id: 'pending' }])
     await store.close()
@@ -114,7 +102,7 @@ describe('the PostgreSQL store', () => {
     )
     await pool.query(`INSERT INTO nodosum.keys VALUES ('shop', 'new', 'tea', ${Date.now()})`)
     const store = await postgresStore(pool).open()
-    await store.due({ nowMs: 1_000, untilMs: 2_000, limit: 10, bytesMax: 1_000 })
+    await store.forgetKeys(0)
     const left = async (): Promise<unknown> =>
       (await pool.query('SELECT id FROM nodosum.handled UNION ALL SELECT key FROM nodosum.keys'))
         .rows

@@ -53,7 +53,7 @@ async function watching(schema = 'busy') {
   let nowMs = 0
   const check = async () => {
     await pool.query('SELECT txid_current()')
-    return await store.queues?.checkVacuum?.(nowMs)
+    return await store.shared?.queues.checkVacuum(nowMs)
   }
   return async (ms = 60_000) => {
     await check()

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { expect, it, onTestFinished } from 'vitest'
-import { message } from '../src/conformance/messages.ts'
+import { claimDue, message } from '../src/conformance/messages.ts'
 import { openSqliteStore } from '../src/index.ts'
 import { scratch } from './scratch.ts'
 
@@ -39,13 +39,13 @@ for (const how of ['retry', 'death', 'rewrite']) {
     `delivers a job of %i bytes whose envelope a ${how} has replaced`,
     async (size) => {
       const store = await replaceEnvelope(how, new Uint8Array(size).fill(7), false)
-      expect(await store.due(all)).toMatchObject([{ id: 'job', envelope }])
+      expect(await claimDue(store, all)).toMatchObject([{ id: 'job', envelope }])
     },
   )
 
   it(`still finds a damaged payload after a ${how}`, async () => {
     const store = await replaceEnvelope(how, Uint8Array.of(7), true)
-    expect(await store.due(all)).toEqual([])
+    expect(await claimDue(store, all)).toEqual([])
     expect(await store.deadLetters({}, { after: 0, limit: 10 })).toMatchObject([
       { reason: 'ERR_NODOSUM_STORE_CORRUPT' },
     ])

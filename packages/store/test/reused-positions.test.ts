@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import type { KeyProvider, MessageStore, Settlement, StoredMessage } from '@nodosum/kernel'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { onePostgres } from '../../../tools/test-support/src/postgres-server.ts'
-import { message, text } from '../src/conformance/messages.ts'
+import { claimDue, message, text } from '../src/conformance/messages.ts'
 import { createPostgresTables, encryptedStore, postgresStore } from '../src/index.ts'
 
 const server = onePostgres()
@@ -21,7 +21,13 @@ const failOver = (): Promise<void> =>
   execute('TRUNCATE nodosum.messages, nodosum.dead_letters RESTART IDENTITY')
 
 async function claimAll(store: MessageStore, nowMs: number): Promise<readonly StoredMessage[]> {
-  return await store.due({ nowMs, untilMs: nowMs + 1_000, limit: 10, bytesMax: 1_000 })
+  const claimed = await claimDue(store, {
+    nowMs,
+    untilMs: nowMs + 1_000,
+    limit: 10,
+    bytesMax: 1_000,
+  })
+  return claimed.sort((one, other) => one.position - other.position)
 }
 
 async function claimOne(store: MessageStore, nowMs: number): Promise<StoredMessage> {

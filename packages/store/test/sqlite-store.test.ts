@@ -18,14 +18,14 @@ import { describe, expect, it, vi } from 'vitest'
 import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import { requireNamespaces } from '../../../tools/test-support/src/system-programs.ts'
 import { packageFlags } from '../../../tools/test-support/src/test-mode.ts'
-import { message } from '../src/conformance/messages.ts'
+import { claimDue, message } from '../src/conformance/messages.ts'
 import { openSqliteStore, type SqliteStore } from '../src/index.ts'
 import { scratch } from './scratch.ts'
 
 const all = { nowMs: 10_000, untilMs: 20_000, limit: 1_000_000, bytesMax: 1_000_000_000 }
 
 async function idsIn(store: SqliteStore): Promise<string[]> {
-  return (await store.due(all)).map(({ id }) => id)
+  return (await store.claimForHandoff(all)).map(({ id }) => id)
 }
 
 describe('the jobs of an event', () => {
@@ -80,7 +80,7 @@ describe('the SQLite store', () => {
     const wasNew = await Promise.all(positions.slice(0, 26).map(settle))
     expect(wasNew).toEqual(Array.from({ length: 26 }, (_, at) => at !== 11))
     expect(store.figures.pending).toBe(17)
-    const left = await store.due(all)
+    const left = await claimDue(store, all)
     expect(left.map(({ id, payload }) => `${id}: ${Buffer.from(payload)}`)).toEqual(
       ids.slice(26).map((id) => `${id}: payload of ${id}`),
     )
@@ -123,10 +123,10 @@ describe('the SQLite store', () => {
     const first = await openSqliteStore(path, {}, 1_000)
     await first.append(message('a'))
     await first.append({ ...message('for later'), dueMs: 90_000 })
-    await first.due({ ...all, untilMs: 1_000_000 })
+    await claimDue(first, { ...all, untilMs: Number.MAX_SAFE_INTEGER })
     await first.close()
     const second = await openSqliteStore(path, {}, 2_000)
-    const found = await second.due({ ...all, nowMs: 2_000 })
+    const found = await claimDue(second, { ...all, nowMs: 2_000 })
     expect(found).toMatchObject([{ id: 'a', attempts: 2 }])
     await second.close()
   })

@@ -55,8 +55,10 @@ export class SimulatedDisk implements StoreSource {
 
 /** One process's handle to its disk. */
 export class SimulatedStore implements MessageStore {
-  readonly leaseMs = null
+  readonly shared = null
   readonly queues: JobQueues
+  readonly records: MessageStore['records']
+  readonly newest: MessageStore['newest']
   readonly #disk: SimulatedDisk
   readonly #synced: MessageStore
   #gathering: Write[] = []
@@ -68,7 +70,12 @@ export class SimulatedStore implements MessageStore {
   constructor(disk: SimulatedDisk, synced: MessageStore) {
     this.#disk = disk
     this.#synced = synced
-    this.queues = { ...(synced.queues as JobQueues), poll: (nowMs) => this.poll(nowMs) }
+    this.queues = { ...synced.queues, poll: (nowMs) => this.poll(nowMs) }
+    this.records = {
+      ...synced.records,
+      write: (...given) => this.#write(() => synced.records.write(...given)),
+    }
+    this.newest = synced.newest
   }
 
   get figures(): MessageStore['figures'] {
@@ -81,20 +88,42 @@ export class SimulatedStore implements MessageStore {
     return await this.#write(() => this.#synced.append(own))
   }
 
+  async appendAll(messages: Parameters<MessageStore['appendAll']>[0]): Promise<readonly number[]> {
+    if (this.#disk.refuses === 'new messages') throw full()
+    const own = messages.map((one) => ({ ...one, payload: Uint8Array.from(one.payload) }))
+    return await this.#write(() => this.#synced.appendAll(own))
+  }
+
+  readonly claimForHandoff: MessageStore['claimForHandoff'] = (...given) =>
+    this.#write(() => this.#synced.claimForHandoff(...given))
+
+  readonly rewrite: MessageStore['rewrite'] = (...given) =>
+    this.#write(() => this.#synced.rewrite(...given))
+
+  readonly trimDeadLetters: MessageStore['trimDeadLetters'] = (...given) =>
+    this.#write(() => this.#synced.trimDeadLetters(...given))
+
+  readonly tallyGroup: MessageStore['tallyGroup'] = (...given) =>
+    this.#write(() => this.#synced.tallyGroup(...given))
+
+  readonly forgetKeys: MessageStore['forgetKeys'] = (...given) =>
+    this.#write(() => this.#synced.forgetKeys(...given))
+
+  countTables(): void {}
+
   due(wanted: Parameters<MessageStore['due']>[0]): ReturnType<MessageStore['due']> {
     return this.#write(() => this.#synced.due(wanted))
   }
 
   poll(nowMs: number): ReturnType<JobQueues['poll']> {
-    return this.#write(() => (this.#synced.queues as JobQueues).poll(nowMs))
+    return this.#write(() => this.#synced.queues.poll(nowMs))
   }
 
   settle(...given: Parameters<MessageStore['settle']>): Promise<boolean> {
     return this.#write(() => this.#synced.settle(...given))
   }
 
-  readonly jobs: NonNullable<MessageStore['jobs']> = (...given) =>
-    this.#write(async () => (await this.#synced.jobs?.(...given)) ?? [])
+  readonly jobs: MessageStore['jobs'] = (...given) => this.#write(() => this.#synced.jobs(...given))
 
   deadLetters(
     ...given: Parameters<MessageStore['deadLetters']>

@@ -12,7 +12,7 @@
  */
 
 import { once } from 'node:events'
-import type { TimerHandle } from '@nodosum/kernel'
+import type { MessageStore, TimerHandle } from '@nodosum/kernel'
 import type { JobTerms } from '@nodosum/kernel/internal'
 import { hashText, isThenable, keepMarks, quoting, within } from '@nodosum/kernel/internal'
 import { attemptAbortReason, inRootContext } from '@nodosum/kernel/node/internal'
@@ -28,7 +28,6 @@ import {
   isMove,
 } from '../engine/ending.ts'
 import { invalid } from '../job-errors.ts'
-import type { JobStore } from '../store/job-store.ts'
 import { type AbortCause, abortCauseError, timeoutMessage } from './abort-causes.ts'
 import { AttemptOutputs, type OutputDependencies } from './attempt-outputs.ts'
 import { DrainNotice } from './drain-notice.ts'
@@ -69,7 +68,7 @@ export interface Work {
 
 export interface AttemptDependencies extends OutputDependencies {
   readonly drain: WorkerDrain
-  store(): JobStore | null
+  store(): MessageStore | null
   /** Called once, as the attempt ends. */
   onEnded(attempt: Attempt, ending: Ending<unknown>): void
 }

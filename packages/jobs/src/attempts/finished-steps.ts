@@ -1,4 +1,4 @@
-import type { SharedJobs } from '@nodosum/kernel/internal'
+import type { SharedJobs } from '@nodosum/kernel'
 
 type Page = Awaited<ReturnType<SharedJobs['finishedSteps']>>
 

@@ -1,3 +1,4 @@
+import type { MessageStore } from '@nodosum/kernel'
 import type { Group } from '@nodosum/kernel/internal'
 import {
   isPinnedId,
@@ -6,7 +7,6 @@ import {
   type ScopedKey,
 } from '@nodosum/messaging/internal'
 import type { IdempotencyKeys } from '../engine/idempotency-keys.ts'
-import type { JobStore } from '../store/job-store.ts'
 import { JobReporter } from '../waiters/job-reporter.ts'
 import type { Attempt } from './attempt.ts'
 import type { OutputDependencies } from './attempt-outputs.ts'
@@ -31,7 +31,7 @@ interface JobKeysDependencies
   extends Pick<OutputDependencies, 'scheduler' | 'channel' | 'results'> {
   readonly reservations: KeyReservations
   readonly stored: {
-    readonly store: JobStore | null
+    readonly store: MessageStore | null
     readonly outbox: { readonly keys: IdempotencyKeys } | null
     onceForKey(key: ScopedKey, work: KeyedWork): Promise<void>
   }
@@ -60,7 +60,7 @@ export class JobKeys {
       if (!isAtOwner && !terms?.isKeyImplied) return arrived.deduplicate(run, false)
       return arrived.deduplicate(
         () => reservations.run({ ...key, id, group, isAtOwner }, withRun(call, run)),
-        stored.store?.isShared !== true,
+        !stored.store?.shared,
       )
     }
     if (terms?.features?.isKept !== true) return once(() => call.run())
@@ -80,7 +80,7 @@ export class JobKeys {
   async #keepResult(key: ScopedKey, { application, method, result }: Attempt): Promise<void> {
     const { stored, results } = this.#dependencies
     if (result === undefined) return
-    if (stored.store?.has.records) await stored.outbox?.keys.keepResult(key, result)
+    if (stored.outbox !== null) await stored.outbox.keys.keepResult(key, result)
     else results.add(cacheIdOf(key), { application, method, result })
   }
 

@@ -3,11 +3,15 @@ import {
   type AbortSignal,
   type DatabaseClient,
   isNodosumError,
+  type JobRecord,
+  type JobRecords,
+  type MessageStore,
   NodosumError,
   type Scheduler,
+  type SharedJobs,
 } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
-import { hashText, type JobRecord, keepMarks, quoting, sleep } from '@nodosum/kernel/internal'
+import { hashText, keepMarks, quoting, sleep } from '@nodosum/kernel/internal'
 import { checkCallOptions, checkFunction, described } from '@nodosum/kernel/options/internal'
 import {
   ownIdOption,
@@ -20,8 +24,7 @@ import { recordGraceMs } from '../records/job-status.ts'
 import { decodeValue, encodeValue, unstorable } from '../records/job-values.ts'
 import { decodeErrors, describeError, encodeErrors, restoreError } from '../records/step-error.ts'
 import { undoneRecord } from '../records/undone-job.ts'
-import { checkTransaction, requireShared } from '../store/features.ts'
-import type { JobStore } from '../store/job-store.ts'
+import { requireShared } from '../store/require-shared.ts'
 import { FinishedSteps } from './finished-steps.ts'
 import { StepFailures } from './step-failures.ts'
 
@@ -44,7 +47,7 @@ interface Place {
 
 interface JobStepsDependencies {
   /** Null until the node's store is open. */
-  readonly store: JobStore | null
+  readonly store: MessageStore | null
   readonly codec: PayloadCodec
   readonly scheduler: Scheduler
   /** Aborts when the attempt no longer belongs to this worker. */
@@ -124,7 +127,7 @@ export class JobSteps {
       mayUndo:
         this.learntOfEnd === 'after' || (this.learntOfEnd === 'before' && this.failures.hasAny),
     }
-    const running = withBoundTransaction(this.#dependencies.store, options, (bound) =>
+    const running = withBoundTransaction(this.#shared.transactions, options, (bound) =>
       this.#runOnce(name, run, bound?.transaction, place),
     )
     this.#running.set(name, running)
@@ -194,7 +197,7 @@ export class JobSteps {
       await this.idle()
       await new Promise<void>((resolve) => scheduler.immediate(resolve))
     } while (this.#running.size > 0)
-    const begun = await this.#persist(() => this.#store.shared.begunSteps(this.#id), undefined)
+    const begun = await this.#persist(() => this.#shared.begunSteps(this.#id), undefined)
     const called = new Set(Array.from(this.#called, (name) => name.toWellFormed()))
     return begun
       .map((record) => decodeURIComponent(record.slice(stepPrefix.length)))
@@ -205,7 +208,7 @@ export class JobSteps {
     if (this.#isMarkedUndone) return
     const record = { ...this.#recordOf(''), name: undoneRecord, value: '' }
     const mark = (client?: DatabaseClient): Promise<void> =>
-      this.#persist(() => this.#store.records.write(record, false, client), client)
+      this.#persist(() => this.#records.write(record, false, client), client)
     await mark(transaction)
     this.#isMarkedUndone = true
     // The transaction may roll back. No step can wait for this write, because that transaction locks the record.
@@ -213,8 +216,13 @@ export class JobSteps {
   }
 
   /** @throws `CONFIG_INVALID` unless the store can keep steps */
-  get #store(): JobStore {
+  get #shared(): SharedJobs {
     return requireShared(this.#dependencies.store, call)
+  }
+
+  /** Only a step writes to them, so there is a store. */
+  get #records(): JobRecords {
+    return (this.#dependencies.store as MessageStore).records
   }
 
   async #runOnce(
@@ -224,8 +232,7 @@ export class JobSteps {
     place: Place,
   ): Promise<string> {
     const { codec, signal, checkpoint, isInterruption } = this.#dependencies
-    const store = this.#store
-    checkTransaction(store, transaction, 'context.step(…, { transaction })')
+    const shared = this.#shared
     const step = this.#recordOf(name)
     // A transaction locks its step, so no other attempt can run it meanwhile.
     const isLate = this.#isClosed && transaction === undefined
@@ -236,7 +243,7 @@ export class JobSteps {
     const ahead = asksStore ? undefined : this.#finished && (await this.#finished.take(step.name))
     const known = ahead
       ? { value: ahead, failed: '' }
-      : await this.#persist(() => store.shared.resumeStep(step, transaction), transaction)
+      : await this.#persist(() => shared.resumeStep(step, transaction), transaction)
     if (known === null)
       throw refused(
         name,
@@ -247,7 +254,7 @@ export class JobSteps {
     if (stored && transaction === undefined) {
       this.#replayed.add(name)
       this.#finished ??= new FinishedSteps((offset) =>
-        this.#persist(() => store.shared.finishedSteps(this.#id, offset), undefined),
+        this.#persist(() => shared.finishedSteps(this.#id, offset), undefined),
       )
     }
     if (stored) return storedResult(known.value)
@@ -283,7 +290,7 @@ export class JobSteps {
       value = `${unstorable} ${this.#mark} ${encodeErrors([describeError(cause)])}`
     }
     const first = await this.#persist(
-      () => store.shared.finishStep({ ...step, value }, transaction),
+      () => shared.finishStep({ ...step, value }, transaction),
       transaction,
     )
     if (first === value && failure) throw failure
@@ -299,12 +306,12 @@ export class JobSteps {
   }
 
   #writeFailures(name: string, value: string, transaction?: DatabaseClient): Promise<void> {
-    const [store, step] = [this.#store, this.#recordOf(name)]
+    const [shared, step] = [this.#shared, this.#recordOf(name)]
     return this.#persist(async () => {
       await Promise.all([
-        store.records.write({ ...step, name: `failed ${step.name}`, value }, true, transaction),
+        this.#records.write({ ...step, name: `failed ${step.name}`, value }, true, transaction),
         // Only a step that was begun is checked for failures, and a rollback may have undone that.
-        value === '' ? undefined : store.shared.beginStep(step, transaction),
+        value === '' ? undefined : shared.beginStep(step, transaction),
       ])
     }, transaction)
   }

@@ -12,7 +12,7 @@ interface Starts {
 }
 
 /**
- * Tells when an attempt started whose process has crashed. PostgreSQL records that in the claim. A local store does
+ * Tells when an attempt started whose process has crashed. A shared store records that in the claim. A local store does
  * not, so its node saves the starts of its running attempts.
  */
 export class AttemptStarts {
@@ -31,7 +31,8 @@ export class AttemptStarts {
       return { value: { atMs, starts: Object.fromEntries(starts) }, keepMs }
     }
     this.#dependencies = dependencies
-    this.#record = store.isShared ? null : new ProcessRecord('starts', snapshot, dependencies)
+    this.#record =
+      store.shared !== null ? null : new ProcessRecord('starts', snapshot, dependencies)
   }
 
   started(): void {
@@ -41,7 +42,7 @@ export class AttemptStarts {
   /** Falls back to the earliest time at which the attempt can have started. It never rejects. */
   async find({ id, acceptedMs, runAtMs = acceptedMs }: StoredMessage): Promise<number> {
     if (this.#record === null) {
-      const jobs = await this.#dependencies.store.shared.find(id, 0).catch(() => null)
+      const jobs = await this.#dependencies.store.shared?.find(id, 0).catch(() => null)
       return jobs?.[0]?.startedMs ?? runAtMs
     }
     this.#earlier ??= this.#record.readOthers().catch(() => null)

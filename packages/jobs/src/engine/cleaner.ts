@@ -26,9 +26,12 @@ export class Cleaner {
   readonly #tasks: Readonly<Record<string, () => Promise<unknown>>> = {
     'wake the jobs whose ordering key is free': async () => {
       const { store, scheduler } = this.#dependencies
-      await store.queues.recoverKeys(Math.floor(scheduler.wallMs()))
+      await store.shared?.queues.recoverKeys(Math.floor(scheduler.wallMs()))
     },
-    'delete old idempotency records': async () => this.#mayDelete && (await this.#pruneRecords()),
+    'delete old idempotency records': async () => {
+      const { store, options, scheduler } = this.#dependencies
+      if (this.#mayDelete) await store.forgetKeys(scheduler.wallMs() - options.idempotencyWindowMs)
+    },
     'delete old dead letters': () => this.#pruneDeadLetters(),
     'delete old results': async () => {
       const { store, scheduler } = this.#dependencies
@@ -85,15 +88,6 @@ export class Cleaner {
     })
   }
 
-  async #pruneRecords(): Promise<void> {
-    const { store, options, scheduler } = this.#dependencies
-    // Expired keys are otherwise deleted only when new keys are recorded.
-    if (store.figures.bytes > store.figures.bytesMax / 2) {
-      await store.forgetKeys(scheduler.wallMs() - options.idempotencyWindowMs)
-    }
-    await store.prune()
-  }
-
   async #pruneDeadLetters(): Promise<void> {
     const { store, options, scheduler } = this.#dependencies
     if (store.figures.dead === 0) return
@@ -115,7 +109,7 @@ export class Cleaner {
 
   async #findAbandoned(): Promise<void> {
     const { store, scheduler, logger } = this.#dependencies
-    const found = await store.queues.abandoned(Math.floor(scheduler.wallMs()))
+    const found = (await store.shared?.queues.abandoned(Math.floor(scheduler.wallMs()))) ?? []
     this.abandoned = found.map(({ cluster, count }) => {
       const title = `Jobs of the cluster ${cluster} are stranded`
       const detail = `the database has ${count} jobs of the cluster ${cluster}, which has no running node`

@@ -1,11 +1,12 @@
 import {
   isNodosumError,
   NodosumError,
+  type RunEnd,
   type Settlement,
   type StoredJob,
   type StoredMessage,
 } from '@nodosum/kernel'
-import { JobOffers, type RunEnd, sleep } from '@nodosum/kernel/internal'
+import { JobOffers, sleep } from '@nodosum/kernel/internal'
 import type { DeliveryFailure, Envelope, OutboxDependencies } from '../ports.ts'
 import { expiryRecord, ownRetentionMs } from '../records/dead-letter-expiry.ts'
 import { groupLimitOf } from '../records/group-limit.ts'
@@ -68,7 +69,7 @@ export class Completer<Call extends Envelope> {
   constructor(dependencies: CompleterDependencies<Call>) {
     this.#dependencies = dependencies
     this.#startedMs = dependencies.nowMs()
-    dependencies.store.shared.watchReplaced(this.#replaced)
+    dependencies.store.shared?.watchReplaced(this.#replaced)
   }
 
   readonly #replaced = (job: StoredJob): Promise<void> =>
@@ -105,20 +106,12 @@ export class Completer<Call extends Envelope> {
 
   /** Resolves with false if the job was already gone. */
   ack(message: StoredMessage, call?: Call): Promise<boolean> {
-    const { store, lease, poller } = this.#dependencies
+    const { lease, poller } = this.#dependencies
     this.#deathsInARow = 0
-    if (call?.orderingKey === undefined && message.groupKey === undefined) {
-      const isInBacklog = lease.isShared && poller.claimer(message.application).hasBacklog
-      return this.#settle(message, isInBacklog ? ackedInBacklog : acked)
-    }
-    const settled = this.#settle(message, acked)
-    if (store.has.keyWakeUps || call === undefined) return settled
-    // The next job of the key or group is ready now, most likely in the same queue.
-    const queue = { application: message.application, route: this.routeOf(message, call, 0) }
-    return settled.then((isSettled) => {
-      poller.placed(queue, 0, call.priority)
-      return isSettled
-    })
+    // The next job of a key or group waits for this ack, so it must not wait for a claim.
+    const isFree = call?.orderingKey === undefined && message.groupKey === undefined
+    const isInBacklog = isFree && lease.isShared && poller.claimer(message.application).hasBacklog
+    return this.#settle(message, isInBacklog ? ackedInBacklog : acked)
   }
 
   /** Retries or dead-letters a job after a failed attempt, as `afterFailure` decides. */
@@ -230,7 +223,7 @@ export class Completer<Call extends Envelope> {
   async #mustGiveWay({ id, position }: StoredMessage): Promise<boolean> {
     const { store, state, nowMs } = this.#dependencies
     const [{ shared }, key] = [store, uniqueKeyIn(id)]
-    if (key === null) return false
+    if (key === null || shared === null) return false
     return await state.persist(async () => {
       const newest = (await shared.find(key, nowMs())).at(-1)
       const isDue = newest !== undefined && newest.position > position && newest.state !== 'delayed'
@@ -248,7 +241,7 @@ export class Completer<Call extends Envelope> {
     const run = runOf(message, call)
     if (run === null) return
     await state.persist(async () => {
-      await store.shared.endRun({ ...run, ...end }).catch((error: unknown) => {
+      await store.shared?.endRun({ ...run, ...end }).catch((error: unknown) => {
         // A full disk must not keep the job in its queue.
         if (!isNodosumError(error, 'ERR_NODOSUM_STORE_FULL')) throw error
       })
@@ -264,8 +257,8 @@ export class Completer<Call extends Envelope> {
   /** Deletes a requeued job if its replacement is due. Its next runs would hold up the newer payload. */
   async #giveWay(message: StoredMessage, call: Call, attempts: number): Promise<boolean> {
     const { store, state, poller, nowMs } = this.#dependencies
-    if (!(await state.persist(() => store.shared.giveWay(message.id, attempts, nowMs()))))
-      return false
+    const giveWay = async () => await store.shared?.giveWay(message.id, attempts, nowMs())
+    if (!(await state.persist(giveWay))) return false
     poller.pollWithin(0)
     this.ended(message, call)
     return true
@@ -296,9 +289,8 @@ export class Completer<Call extends Envelope> {
     return isSettled
   }
 
-  /** Only a store with records can replace an envelope. */
   #newEnvelope(message: StoredMessage, call: Call): { readonly envelope?: string } {
-    const envelope = this.#dependencies.store.has.records && updatedEnvelope(message.envelope, call)
+    const envelope = updatedEnvelope(message.envelope, call)
     return envelope ? { envelope } : {}
   }
 

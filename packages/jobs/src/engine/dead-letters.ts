@@ -1,4 +1,4 @@
-import type { DeadLetter, DeadLetterFilter, MessageStore } from '@nodosum/kernel'
+import type { DeadLetter, DeadLetterFilter } from '@nodosum/kernel'
 import type { AuditAction } from '@nodosum/kernel/internal'
 import { neverExpiresInMs, sleep } from '@nodosum/kernel/internal'
 import {
@@ -12,9 +12,7 @@ import { invalid } from '../job-errors.ts'
 import type { DeadLetterFormat, DeadLetterSummary, OutboxDependencies } from '../ports.ts'
 import { reviveLetters } from '../records/revive-letters.ts'
 import { undoneReason, undoneRemedy, withoutUndone } from '../records/undone-job.ts'
-import { completeStore } from '../store/complete-store.ts'
-import { removeDeadLetters } from '../store/fallbacks.ts'
-import type { JobStore } from '../store/job-store.ts'
+import { removeDeadLetters } from '../store/any-store.ts'
 import { withoutSuperseded } from './own-ids.ts'
 
 /** Selects the dead letters that match all given fields. */
@@ -104,16 +102,11 @@ export class DeadLetters<Letter extends DeadLetterSummary> {
 
   /** @param authorize throws to reject a replay or a purge */
   constructor(
-    open: () => Promise<
-      Omit<DeadLettersDependencies<Letter>, 'store'> & { readonly store: MessageStore | JobStore }
-    >,
+    open: () => Promise<DeadLettersDependencies<Letter>>,
     authorize?: (what: string) => void,
   ) {
     this.#authorize = authorize
-    this.#open = async () => {
-      const queue = await open()
-      return { ...queue, store: completeStore(queue.store) }
-    }
+    this.#open = open
   }
 
   /** Returns a queue that opens its outbox on first use, after validating the call's arguments. */
@@ -124,7 +117,7 @@ export class DeadLetters<Letter extends DeadLetterSummary> {
   ): DeadLetters<Letter> {
     return new DeadLetters(async () => {
       const queue = await (await open()).deadLetters.#open()
-      return { ...queue, access: access?.(queue.store.isShared === true) }
+      return { ...queue, access: access?.(queue.store.shared !== null) }
     }, authorize)
   }
 

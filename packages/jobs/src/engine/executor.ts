@@ -125,8 +125,7 @@ export class Executor<Call extends Envelope> {
     // After its lease, another node may have rescued the job, and a caller may have cancelled it.
     if (atMs >= message.dueMs) return false
     // The job was stored without its limit, by a handoff or by a release before migration 10. The way back adds that.
-    if (message.groupKey === undefined && groupLimitOf(call) && store.queues.supportsGroupLimits)
-      return false
+    if (message.groupKey === undefined && groupLimitOf(call) && store.shared !== null) return false
     if (
       attemptsLeft(message.failures, message.attempts - 1, call) <= 0 ||
       workers.isPaused?.(message.application, call)

@@ -14,7 +14,7 @@ interface Engine extends Pick<OutboxDependencies, 'store'> {
 
 /** Claims a new job before it is written if it can start at once, and otherwise wakes its queue afterwards. */
 export function expectRow(
-  { store, state, lease, poller }: Engine,
+  { state, lease, poller }: Engine,
   given: JobRow,
   { call, isAwaited, isOfEvent }: NewJob,
   transaction: DatabaseClient | undefined,
@@ -30,7 +30,7 @@ export function expectRow(
   const mayStart = isReady && isFree && (poller.hasPolled || isUrgent)
   const claim = mayStart ? claimer.tryClaimNew(route, payload.length, isUrgent) : null
   // A sender that exits right after the call must not cost a job its only attempt.
-  const mayOffer = mayStart && claim === null && !isFragile && store.queues.takesClaimOffers
+  const mayOffer = mayStart && claim === null && !isFragile && lease.isShared
   const offer = mayOffer && !isOfEvent ? claimer.offerClaim(route, payload) : undefined
   const row = { ...given, failures: [], position: 0 }
   if (claim !== null) {

@@ -42,9 +42,6 @@ export interface HandoffMessage {
   readonly isWoken: boolean
 }
 
-/** A claimed job that is about to be handed off. */
-export type LeavingJob = StoredMessage & Pick<HandoffMessage, 'isWoken'>
-
 /**
  * Moves jobs from a draining node to other nodes with a store. A lost reply can leave a job on
  * several nodes, so the message keeps its id and is marked as a possible redelivery.
@@ -102,7 +99,7 @@ export class Handoff<Sender> {
    * @throws the errors of the channel's `request`
    */
   async send(
-    message: LeavingJob,
+    message: StoredMessage,
     nowMs: number,
     leftMs: () => number = () => 0,
     isAllowed?: (node: string) => boolean,
@@ -143,8 +140,8 @@ export class Handoff<Sender> {
   }
 }
 
-export function toHandoff(message: LeavingJob, nowMs: number): HandoffMessage {
-  const { id, application, payload, attempts, expiresMs, isWoken } = message
+export function toHandoff(message: StoredMessage, nowMs: number): HandoffMessage {
+  const { id, application, payload, attempts, expiresMs, isWoken = false } = message
   const call = JSON.parse(message.envelope) as Envelope
   // The format of a handoff has one more attempt and a limit raised by one, which the receiver takes back.
   const envelope = JSON.stringify({

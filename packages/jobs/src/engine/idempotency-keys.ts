@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import {
   type DatabaseClient,
   type HandledKey,
@@ -10,6 +10,7 @@ import { quoting, sleep } from '@nodosum/kernel/internal'
 import type { GivenKey, KeyedWork, OnMocked } from '@nodosum/messaging/internal'
 import type { OutboxDependencies } from '../ports.ts'
 import { recordGraceMs } from '../records/job-status.ts'
+import { requireShared } from '../store/require-shared.ts'
 
 const recordRetryMs = 500
 const recordAttemptsMax = 60
@@ -86,9 +87,7 @@ export class IdempotencyKeys {
   /** It is longer than any message id, so no lookup of a job finds the record. */
   #resultIdOf(handled: GivenKey): string {
     const { application, key } = this.#rowOf(handled)
-    return `key ${createHash('sha256')
-      .update(JSON.stringify([application, key]))
-      .digest('hex')}`
+    return `key ${hash('sha256', JSON.stringify([application, key]))}`
   }
 
   /** Waits out a short outage of a shared store, because a duplicate can start on another worker after the ack. */
@@ -98,7 +97,7 @@ export class IdempotencyKeys {
       try {
         return void (await write())
       } catch (error) {
-        const isOutage = store.isShared && isNodosumError(error, 'ERR_NODOSUM_STORE_FAILED')
+        const isOutage = store.shared !== null && isNodosumError(error, 'ERR_NODOSUM_STORE_FAILED')
         if (!isOutage || attempt === recordAttemptsMax) throw error
         await sleep(scheduler, recordRetryMs)
       }
@@ -124,12 +123,13 @@ export class IdempotencyKeys {
     onMocked?: OnMocked,
   ): Promise<boolean> {
     const { store, nowMs } = this.#dependencies
+    const { transactions } = requireShared(store, 'context.firstTime(transaction)')
     const times = { nowMs: nowMs(), sinceMs: 0 }
     const row = this.#rowOf(handled)
     const known = await store.recordKey(row, times, transaction as SqlClient)
     if (known !== null && known !== handled.fingerprint) throw keyReusedError(handled)
     const undoIfMocked = (scope: string): void => {
-      if (store.has.undo) onMocked?.(() => store.undoMockedRecord(scope, { key: row.key }))
+      onMocked?.(() => transactions.undoMockedRecord(scope, { key: row.key }))
     }
     if (known === null) undoIfMocked(row.application)
     const { caller = null } = handled
@@ -148,7 +148,7 @@ export class IdempotencyKeys {
 
   /** Appends the node id for a pinned key. Application names have no spaces, so scopes cannot collide. */
   #scopeOf(application: string, pinnedTo: string | undefined): string {
-    const isShared = this.#dependencies.store.isShared
+    const isShared = this.#dependencies.store.shared !== null
     return isShared && pinnedTo !== undefined ? `${application} ${pinnedTo}` : application
   }
 

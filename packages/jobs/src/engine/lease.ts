@@ -1,5 +1,10 @@
-import type { Scheduler, Settlement, StoredMessage, TimerHandle } from '@nodosum/kernel'
-import type { JobStore } from '../store/job-store.ts'
+import type {
+  MessageStore,
+  Scheduler,
+  Settlement,
+  StoredMessage,
+  TimerHandle,
+} from '@nodosum/kernel'
 import { type ClaimedJob, expectedRow } from './job-state.ts'
 
 /** A lease expiry that never arrives. It exceeds any Date, so it is never mistaken for a due time. */
@@ -16,7 +21,7 @@ export class Lease {
   /** Called when another node has taken over a message in flight, or has completed it. */
   onLost: ((message: StoredMessage) => void) | null = null
   readonly #durationMs: number
-  readonly #store: JobStore
+  readonly #store: MessageStore
   readonly #scheduler: Scheduler
   readonly #nowMs: () => number
   readonly #onError: (error: unknown) => void
@@ -32,7 +37,7 @@ export class Lease {
 
   /** @param nowMs returns milliseconds since the Unix epoch */
   constructor(
-    store: JobStore,
+    store: MessageStore,
     scheduler: Scheduler,
     nowMs: () => number,
     onError: (error: unknown) => void,
@@ -41,8 +46,8 @@ export class Lease {
     this.#scheduler = scheduler
     this.#nowMs = nowMs
     this.#onError = onError
-    this.isShared = store.isShared
-    this.#durationMs = store.leaseMs ?? neverMs
+    this.isShared = store.shared !== null
+    this.#durationMs = store.shared?.leaseMs ?? neverMs
   }
 
   /** Whether two renewals in a row are unconfirmed, so that the leases may end before the next. */
@@ -101,7 +106,7 @@ export class Lease {
     this.#isRenewing = true
     try {
       const contested = held.filter((message) => this.#isContested(message)).map(({ id }) => id)
-      const taken = new Set(await this.#store.queues.renew(held, dueMs, contested))
+      const taken = new Set(await this.#store.shared?.queues.renew(held, dueMs, contested))
       this.#confirmedUntilMs = dueMs
       this.#unconfirmed = 0
       // A message that this node has acked meanwhile is no longer held.

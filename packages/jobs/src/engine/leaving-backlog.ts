@@ -1,27 +1,27 @@
-import type { StoredMessage } from '@nodosum/kernel'
+import type { ClaimTerms, StoredMessage } from '@nodosum/kernel'
 import type { Envelope } from '../ports.ts'
 import { updatedEnvelope } from '../records/run-history.ts'
+import { findPending } from '../store/any-store.ts'
 import type { Completer, CompleterDependencies } from './completer.ts'
 import { type Executor, earliestMs } from './executor.ts'
-import type { LeavingJob } from './handoff.ts'
 import type { HandoffTurns } from './handoff-turns.ts'
 import { markInDoubt } from './retry-policy.ts'
 
-/** Its time is the latest that a Date can hold, so every waiting message is due. */
-export const handoffClaim = {
-  nowMs: 8_640_000_000_000_000,
+/** The batches of a handoff. Their claims do not end. */
+export const handoffTerms: Omit<ClaimTerms, 'nowMs'> = {
+  untilMs: Number.MAX_SAFE_INTEGER,
   limit: 256,
   bytesMax: 4_194_304,
-} as const
+}
 
 /** How many jobs without a receiver a handoff passes over. */
 const keptMax = 50_000
 
 /** Resolves when another node has stored the message. */
-export type Give = (message: LeavingJob, nowMs: number) => Promise<void>
+export type Give = (message: StoredMessage, nowMs: number) => Promise<void>
 
 interface LeavingBacklogDependencies<Call extends Envelope>
-  extends Pick<CompleterDependencies<Call>, 'store' | 'lease' | 'workers' | 'nowMs'> {
+  extends Pick<CompleterDependencies<Call>, 'store' | 'workers' | 'nowMs'> {
   readonly completer: Completer<Call>
   readonly executor: Executor<Call>
   readonly turns: HandoffTurns
@@ -42,7 +42,7 @@ export class LeavingBacklog<Call extends Envelope> {
     hasReceiver: (application: string) => boolean,
     onBatch: (batch: Promise<unknown>) => void,
   ): Promise<void> {
-    const { store, lease, completer, turns, nowMs } = this.#dependencies
+    const { store, completer, turns, nowMs } = this.#dependencies
     /** The jobs without a receiver stay claimed until the end, so that the claims reach those behind them. */
     const kept: (() => Promise<unknown>)[] = []
     const handOff = async (message: StoredMessage): Promise<boolean> => {
@@ -59,12 +59,10 @@ export class LeavingBacklog<Call extends Envelope> {
       await this.#takeBack(message, call, markInDoubt(message.failures, nowMs()))
       return false
     }
-    const claim = { ...handoffClaim, untilMs: lease.untilMs(nowMs()) }
+    const claim = () => store.claimForHandoff({ ...handoffTerms, nowMs: nowMs() })
     try {
       while (!isOver()) {
-        const batch = turns.handOff(
-          async () => await Promise.all((await store.due(claim)).map(handOff)),
-        )
+        const batch = turns.handOff(async () => await Promise.all((await claim()).map(handOff)))
         onBatch(batch)
         // Continue after a partial failure: one node may be full while the next has capacity.
         if (!(await batch).includes(true)) return
@@ -83,12 +81,15 @@ export class LeavingBacklog<Call extends Envelope> {
         const hasStarted = typeof (await workers.locate(message)) === 'object'
         if (!hasStarted) return
         await turns.handOff(async () => {
+          const [stored] = await findPending(store, message.id, nowMs())
           // The handler of a stopped job may still be running.
-          const isStopped = (await store.shared.find(message.id, nowMs())).length === 0
-          if (isStopped || executor.running.find(message) === undefined) return
+          if (stored === undefined || executor.running.find(message) === undefined) return
           const call = executor.startedCall(attempt)
           const envelope = updatedEnvelope(message.envelope, call) ?? message.envelope
-          attempt.isGivenUp = await this.#give({ ...message, envelope }, give)
+          attempt.isGivenUp = await this.#give(
+            { ...message, envelope, isWoken: stored.isWoken },
+            give,
+          )
         })
       }),
     )
@@ -108,11 +109,10 @@ export class LeavingBacklog<Call extends Envelope> {
   }
 
   async #give(message: StoredMessage, give: Give): Promise<boolean> {
-    const { store, completer, nowMs } = this.#dependencies
-    const isWoken = store.queues.isWoken(message.id)
+    const { completer, nowMs } = this.#dependencies
     try {
       // The next node counts the attempt when it starts it, or finds it running.
-      await give({ ...message, attempts: message.attempts - 1, isWoken }, nowMs())
+      await give({ ...message, attempts: message.attempts - 1 }, nowMs())
     } catch {
       return false
     }

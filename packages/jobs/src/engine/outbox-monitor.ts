@@ -54,7 +54,7 @@ export class OutboxMonitor {
     const { jobs, activity, problem } = this.#state
     if (wantsRecount) jobs.watched()
     return {
-      sharedId: this.#dependencies.store.queues.sharedId,
+      sharedId: this.#dependencies.store.shared?.id ?? null,
       ...jobs.latest(),
       ...(problem?.code === 'ERR_NODOSUM_STORE_FAILED' && { problem: problem.message }),
       backlogToleratedMs: toleratedWaitMs(this.#dependencies.options),
@@ -80,7 +80,7 @@ export class OutboxMonitor {
     const queues = this.#queueProgress()
     const context = {
       options,
-      isShared: store.isShared,
+      isShared: store.shared !== null,
       wallMs: this.#dependencies.nowMs(),
       failedMethods: (application: string) => this.#state.activity.failedMethods(application),
     }

@@ -1,10 +1,15 @@
-import { isNodosumError, type Logger, type NodosumError, type Scheduler } from '@nodosum/kernel'
+import {
+  isNodosumError,
+  type Logger,
+  type MessageStore,
+  type NodosumError,
+  type Scheduler,
+} from '@nodosum/kernel'
 import { errorFields, sleep } from '@nodosum/kernel/internal'
 import { JobActivity } from '../stats/job-activity.ts'
 import { JobStats } from '../stats/job-stats.ts'
 import type { OutboxCounters, StoredSnapshot } from '../stats/snapshot.ts'
 import { TaskFailures } from '../stats/task-failures.ts'
-import type { JobStore } from '../store/job-store.ts'
 
 const writeRetryMs = 1_000
 
@@ -25,11 +30,11 @@ export class OutboxState {
   /** The size of the store when the problem occurred. */
   #problemBytes = 0
   #idle: PromiseWithResolvers<void> | null = null
-  readonly #store: JobStore
+  readonly #store: MessageStore
   readonly #logger: Logger
   readonly #scheduler: Scheduler
 
-  constructor(store: JobStore, logger: Logger, scheduler: Scheduler) {
+  constructor(store: MessageStore, logger: Logger, scheduler: Scheduler) {
     this.taskFailures = new TaskFailures(logger, scheduler)
     const hasStoreProblem = (): boolean => this.problem !== null
     this.jobs = new JobStats({ store, scheduler, failures: this.taskFailures, hasStoreProblem })
@@ -115,7 +120,7 @@ export class OutboxState {
       bytes,
       bytesMax,
       restarts,
-      isShared: this.#store.isShared,
+      isShared: this.#store.shared !== null,
       ...this.counters,
       delivering,
       problem,

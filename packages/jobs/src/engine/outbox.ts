@@ -10,7 +10,13 @@ import {
   type StoredJob,
   type StoredMessage,
 } from '@nodosum/kernel'
-import { hashText, neverExpiresInMs, type TableSizes, within } from '@nodosum/kernel/internal'
+import {
+  acceptStore,
+  hashText,
+  neverExpiresInMs,
+  type TableSizes,
+  within,
+} from '@nodosum/kernel/internal'
 import type { Enqueued } from '@nodosum/messaging'
 import { type GivenKey, type OnMocked, withBoundTransaction } from '@nodosum/messaging/internal'
 import { type JobWriter, type NewJob, storeJobs } from '../enqueue/store-jobs.ts'
@@ -18,9 +24,7 @@ import type { DeadLetterSummary, Envelope, OutboxDependencies } from '../ports.t
 import type { QueueOfLetter } from '../records/revive-letters.ts'
 import type { StoredSnapshot } from '../stats/snapshot.ts'
 import { StoreCounter } from '../stats/store-counter.ts'
-import { completeStore } from '../store/complete-store.ts'
-import { noTransactionsError } from '../store/features.ts'
-import type { JobStore } from '../store/job-store.ts'
+import { requireShared } from '../store/require-shared.ts'
 import type { Claim } from './claim-queue.ts'
 import { Cleaner } from './cleaner.ts'
 import { Completer } from './completer.ts'
@@ -31,7 +35,7 @@ import type { HandoffMessage } from './handoff.ts'
 import { HandoffTurns } from './handoff-turns.ts'
 import { IdempotencyKeys } from './idempotency-keys.ts'
 import { Lease } from './lease.ts'
-import { type Give, handoffClaim, LeavingBacklog } from './leaving-backlog.ts'
+import { type Give, LeavingBacklog } from './leaving-backlog.ts'
 import { moveMessages } from './move-messages.ts'
 import { OutboxMonitor } from './outbox-monitor.ts'
 import { OutboxState } from './outbox-state.ts'
@@ -65,11 +69,6 @@ export interface NewMessage<Call> {
   /** In a shared store, restricts the message's delivery and its idempotency key to this node. */
   readonly isPinned?: boolean | undefined
 }
-
-type OutboxParts<Call, Letter extends DeadLetterSummary> = Omit<
-  OutboxDependencies<Call, Letter>,
-  'store'
-> & { readonly store: MessageStore | JobStore }
 
 /** A durable queue that retries each message until it is delivered or dead-lettered. */
 export class Outbox<
@@ -108,8 +107,7 @@ export class Outbox<
   #sequence = 0
   #closing: Promise<void> | null = null
 
-  constructor(parts: OutboxParts<Call, Letter>) {
-    const dependencies = { ...parts, store: completeStore(parts.store) }
+  constructor(dependencies: OutboxDependencies<Call, Letter>) {
     const { store, self, scheduler, random, logger } = dependencies
     // Round down, so that nothing is due early.
     const nowMs = (): number => Math.floor(scheduler.wallMs())
@@ -158,7 +156,7 @@ export class Outbox<
     poller.onPolled = (nextTickMs) => {
       ticker.polled(nextTickMs)
       this.monitor.polled()
-      dependencies.store.maintain()
+      store.shared?.queues.maintain()
     }
     lease.onLost = (message) => void this.#abortLost(message)
     this.deadLetters = new DeadLetters(async () => ({ ...dependencies, wake: () => this.wake() }))
@@ -180,7 +178,7 @@ export class Outbox<
   /**
    * Stores a message, and resolves with its id when it is on disk.
    *
-   * @throws `STORE_FULL`, `STORE_FAILED`, `LIMIT_PENDING`; `CONFIG_INVALID` if the store has no transactions
+   * @throws `STORE_FULL`, `STORE_FAILED`, `LIMIT_PENDING`; `CONFIG_INVALID` for a transaction in a local store
    */
   async enqueue({ transaction, isPinned, ...message }: NewMessage<Call>): Promise<string> {
     const { deliveriesMax, expiresInMs = neverExpiresInMs } = this.#dependencies.options
@@ -199,8 +197,10 @@ export class Outbox<
 
   /** @internal */
   store(jobs: readonly NewJob<Call>[], transaction?: DatabaseClient): Promise<Enqueued[]> {
-    return withBoundTransaction(this.writer.store, { transaction }, (bound) =>
-      storeJobs(this.writer, jobs, bound),
+    return withBoundTransaction(
+      this.writer.store.shared?.transactions ?? null,
+      { transaction },
+      (bound) => storeJobs(this.writer, jobs, bound),
     )
   }
 
@@ -244,9 +244,8 @@ export class Outbox<
    * @throws the errors of either store; the remaining messages stay in `source`
    */
   adoptAll(source: MessageStore, isOver: () => boolean): Promise<number> {
-    const claim = { ...handoffClaim, untilMs: Number.MAX_SAFE_INTEGER }
     const adopt = (message: HandoffMessage): Promise<void> => this.adopt(message)
-    return moveMessages(source, { claim, adopt, isOver, nowMs: this.#nowMs })
+    return moveMessages(acceptStore(source), { adopt, isOver, nowMs: this.#nowMs })
   }
 
   /**
@@ -330,7 +329,7 @@ export class Outbox<
       ({ isGivenUp, isClaimLost }) => !isClaimLost && !(isGivenUp && this.#lease.isShared),
     )
     // A rescuer would count an attempt for these, although none has started.
-    const { unclaimingIds } = this.#dependencies.store.queues
+    const unclaimingIds = this.#dependencies.store.shared?.queues.unclaimingIds ?? []
     return new Set([...held.map(({ message }) => message.id), ...unclaimingIds])
   }
 
@@ -358,8 +357,9 @@ export class Outbox<
     onMocked?: OnMocked,
   ): Promise<boolean> {
     const { store } = this.#dependencies
-    const isFirst = await store.firstTime(transaction as SqlClient, application, id)
-    if (isFirst && store.has.undo) onMocked?.(() => store.undoMockedRecord(application, { id }))
+    const { transactions } = requireShared(store, 'context.firstTime(transaction)')
+    const isFirst = await transactions.firstTime(transaction as SqlClient, application, id)
+    if (isFirst) onMocked?.(() => transactions.undoMockedRecord(application, { id }))
     return isFirst
   }
 
@@ -369,9 +369,7 @@ export class Outbox<
     handled: GivenKey,
     onMocked?: OnMocked,
   ): Promise<boolean> {
-    const { store } = this.#dependencies
-    if (store.has.transactions) return await this.keys.firstTime(transaction, handled, onMocked)
-    throw noTransactionsError('context.firstTime(transaction)')
+    return await this.keys.firstTime(transaction, handled, onMocked)
   }
 
   /** Schedules a poll, or a claim from one queue. Call it after making messages due directly in the store. */

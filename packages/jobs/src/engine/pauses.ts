@@ -1,4 +1,4 @@
-import type { SharedJobs } from '@nodosum/kernel/internal'
+import type { SharedJobs } from '@nodosum/kernel'
 import { hashText } from '@nodosum/kernel/internal'
 
 /** This node's copy of the paused queues of a shared store. */
@@ -34,9 +34,9 @@ export class Pauses {
       .map((name) => name.replace(' ', '/'))
   }
 
-  async read(shared: Pick<SharedJobs, 'pauses'>): Promise<void> {
+  async read(shared: Pick<SharedJobs, 'pauses'> | null): Promise<void> {
     const set = this.beginRead()
-    set(await shared.pauses())
+    set(await shared?.pauses())
   }
 
   /** Call before reading the store. The returned function takes the result, unless a later read was faster. */

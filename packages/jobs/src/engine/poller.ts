@@ -45,7 +45,7 @@ export class Poller {
 
   constructor(dependencies: PollerDependencies) {
     this.#dependencies = dependencies
-    dependencies.store.queues.watchKeys((job) => {
+    dependencies.store.shared?.queues.watchKeys((job) => {
       if (!dependencies.state.isClosed) this.placed(job, 0, job.priority)
     })
   }

@@ -1,5 +1,4 @@
-import { NodosumError } from '@nodosum/kernel'
-import type { ScheduleRow, ScheduleTick } from '@nodosum/kernel/internal'
+import { NodosumError, type ScheduleRow, type ScheduleTick, type SharedJobs } from '@nodosum/kernel'
 import { jobOfTick } from '../enqueue/job-template.ts'
 import { type JobRow, type JobWriter, type NewJob, storeJobs } from '../enqueue/store-jobs.ts'
 import type { Envelope, OutboxDependencies } from '../ports.ts'
@@ -37,31 +36,29 @@ export class Ticker<Call extends Envelope> {
 
   /** Call after each poll, with the time of the store's next tick. */
   polled(nextMs: number | undefined): void {
-    const { state, poller, onlyEnqueues, nowMs } = this.#dependencies
-    if (this.#isRunning || onlyEnqueues?.()) return
+    const { store, state, poller, onlyEnqueues, nowMs } = this.#dependencies
+    if (store.shared === null || this.#isRunning || onlyEnqueues?.()) return
     // A row that fails comes back with each claim, so a longer silence means that it was fixed or removed.
     if (nowMs() - this.#failedMs > missedAfterMs) state.taskFailures.succeeded(task)
     if (nextMs === undefined) return
     if (nextMs > nowMs()) poller.pollWithin(nextMs - nowMs())
-    else void this.#run()
+    else void this.#run(store.shared)
   }
 
-  async #run(): Promise<void> {
-    const { store, state, poller, nowMs, writer } = this.#dependencies
+  async #run(shared: SharedJobs): Promise<void> {
+    const { state, poller, nowMs, writer } = this.#dependencies
     // Many schedules have the same timing, and finding a cron tick costs more than storing its job.
     const known = new Map<string, Times>()
     this.#isRunning = true
     state.claiming(1)
     try {
       while (!state.isClosed && !state.isPaused) {
-        const rows = await store.shared.claimSchedules(nowMs(), nowMs() + claimMs, batchSize)
+        const rows = await shared.claimSchedules(nowMs(), nowMs() + claimMs, batchSize)
         if (rows.length === 0) break
         if (known.size > batchSize) known.clear()
         const ticks = rows.flatMap((row) => this.#tickOf(row, known))
         const write = async (jobs: readonly JobRow[]): Promise<void> => {
-          await store.shared.fire(
-            ticks.map((tick, index) => ({ ...tick, job: jobs[index] as JobRow })),
-          )
+          await shared.fire(ticks.map((tick, index) => ({ ...tick, job: jobs[index] as JobRow })))
           state.writeSucceeded()
           for (const { application, placement } of jobs)
             poller.placed({ application, route: placement.route }, 0, placement.priority)

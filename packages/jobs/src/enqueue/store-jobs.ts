@@ -1,20 +1,18 @@
 /** The one way into a store, for the jobs of nodes, job clients, events, schedules and outboxes. */
 
-import type { DatabaseClient, MessageToStore, SqlClient } from '@nodosum/kernel'
+import type {
+  DatabaseClient,
+  MessageStore,
+  MessageToStore,
+  SharedJobs,
+  SqlClient,
+} from '@nodosum/kernel'
 import type { Enqueued } from '@nodosum/messaging'
 import type { Envelope } from '../ports.ts'
 import { groupLimitOf } from '../records/group-limit.ts'
 import { messageIdWith, uniqueKeyIn, uniqueKeyOf } from '../records/job-ids.ts'
 import { recordGraceMs } from '../records/job-status.ts'
-import {
-  checkPlacement,
-  checkTransaction,
-  requireEvents,
-  requireGroupLimits,
-  requireRecords,
-  requireShared,
-} from '../store/features.ts'
-import type { JobStore } from '../store/job-store.ts'
+import { requireShared } from '../store/require-shared.ts'
 
 /** A job whose payload is encoded. */
 export interface NewJob<Call extends Envelope = Envelope> {
@@ -49,7 +47,7 @@ export interface ExpectedRow {
 
 /** What differs between the processes that write to a store. */
 export interface JobWriter<Call extends Envelope = Envelope> {
-  readonly store: JobStore
+  readonly store: MessageStore
   nowMs(): number
   newId(): string
   formatEnvelope(call: Call): string
@@ -78,7 +76,7 @@ export async function storeJobs<Call extends Envelope>(
   { transaction, write }: WriteTerms,
 ): Promise<Enqueued[]> {
   const { store, engine } = writer
-  checkTransaction(store, transaction, 'the option transaction')
+  if (transaction !== undefined) requireShared(store, 'the option transaction')
   for (const job of jobs) checkJob(store, job)
   const nowMs = writer.nowMs()
   const built = jobs.map((job) => rowOf(writer, job, nowMs))
@@ -95,7 +93,12 @@ export async function storeJobs<Call extends Envelope>(
     if (write !== undefined) await write(rows)
     else if (job.isOfEvent) positions = await store.appendAll(rows, client)
     else if (ownId === undefined) positions = [await store.append(row, client)]
-    else unique = await store.shared.appendUnique(row, uniqueTermsOf(row, job), transaction)
+    else
+      unique = await (store.shared as SharedJobs).appendUnique(
+        row,
+        uniqueTermsOf(row, job),
+        transaction,
+      )
   } catch (error) {
     for (const one of expected ?? []) one.failed(error)
     throw error
@@ -108,12 +111,10 @@ export async function storeJobs<Call extends Envelope>(
   })
 }
 
-function checkJob(store: JobStore, { call, isOfEvent }: NewJob): void {
-  checkPlacement(store, call.priority ?? 0, call.orderingKey)
-  if (groupLimitOf(call)) requireGroupLimits(store)
-  if (isOfEvent) requireEvents(store)
-  if (call.features?.keepMs) requireRecords(store)
+function checkJob(store: MessageStore, { call }: NewJob): void {
   if (call.features?.id !== undefined) requireShared(store, 'enqueue(…, { id })')
+  if (call.orderingKey !== undefined) requireShared(store, 'orderingKey')
+  if (groupLimitOf(call)) requireShared(store, 'groupConcurrencyMax')
 }
 
 function rowOf<Call extends Envelope>(

@@ -1,24 +1,25 @@
 import { type DatabaseClient, isNodosumError, type MessageStore } from '@nodosum/kernel'
-import { completeStore } from '../store/complete-store.ts'
-import { requireShared } from '../store/features.ts'
-import type { JobStore } from '../store/job-store.ts'
+import { acceptStore } from '@nodosum/kernel/internal'
+import { requireShared } from '../store/require-shared.ts'
 
 /** Opens a job client's store on first use. A call in a transaction waits for no other connection, and gets an open store at once. */
 export function clientStore(
   openStore: (transaction?: DatabaseClient) => Promise<MessageStore>,
-): (transaction?: DatabaseClient) => JobStore | Promise<JobStore> {
+): (transaction?: DatabaseClient) => MessageStore | Promise<MessageStore> {
   /** By transaction, because one caller's rollback must not fail the others. The pool's key is the function `open`. */
-  const openings = new WeakMap<object, Promise<JobStore>>()
+  const openings = new WeakMap<object, Promise<MessageStore>>()
   /** Serves only calls in transactions, because its opening may not have tested the pool's client. */
-  let opened: JobStore | null = null
+  let opened: MessageStore | null = null
 
-  async function open(transaction?: DatabaseClient): Promise<JobStore> {
+  async function open(transaction?: DatabaseClient): Promise<MessageStore> {
     const key = transaction ?? open
-    const opening = openings.get(key) ?? openStore(transaction).then(completeStore)
+    const opening = openings.get(key) ?? openStore(transaction).then(acceptStore)
     openings.set(key, opening)
     try {
-      opened = requireShared(await opening, 'createJobClient(options)')
-      return opened
+      const store = await opening
+      requireShared(store, 'createJobClient(options)')
+      opened = store
+      return store
     } catch (error) {
       openings.delete(key)
       if (key === open || !isNodosumError(error, 'ERR_NODOSUM_CONFIG_INVALID')) throw error

@@ -28,7 +28,6 @@ import { answerQuery } from '../queries/query-table.ts'
 import type { FoundStore } from '../queries/store-finder.ts'
 import { resultBytesMaxOf } from '../records/job-results.ts'
 import type { StoredCall } from '../records/stored-call.ts'
-import type { JobStore } from '../store/job-store.ts'
 import { JobWaiters } from '../waiters/job-waiters.ts'
 import { formatRoute } from '../workers/worker-route.ts'
 import { clientStore } from './client-store.ts'
@@ -60,7 +59,7 @@ export function jobClient(
   const subscribers = new Subscribers(contracts)
   const open = clientStore((transaction) => openStore(sender.from, transaction))
 
-  const writerOf = (store: JobStore): JobWriter<StoredCall> => ({
+  const writerOf = (store: MessageStore): JobWriter<StoredCall> => ({
     store,
     nowMs: Date.now,
     // Each id is random, because a platform may restore many processes from one snapshot.
@@ -135,7 +134,7 @@ export function jobClient(
     waiters: new JobWaiters({
       scheduler,
       self: sender.from,
-      ended: async (ids) => await (await open()).shared.ended(ids),
+      ended: async (ids) => await (await open()).shared?.ended(ids),
     }),
     // The credentials of the database are its authority.
     authorize: () => undefined,
@@ -145,7 +144,7 @@ export function jobClient(
     },
   })
   const stores = async (): Promise<FoundStore[]> => [
-    { id: String((await open()).queues.sharedId), nodes: [sender.from], error: null },
+    { id: String((await open()).shared?.id), nodes: [sender.from], error: null },
   ]
   // The store has a timeout of its own.
   const lists = new JobLists(

@@ -168,7 +168,7 @@ export class JobControl {
       throw refusalError('ERR_NODOSUM_PAYLOAD_INVALID', 'malformed job control request')
     authorizeJob(request, queries.accessOf(caller))
     // A worker claims from a shared store by itself. If it has none, any node of that store may do so.
-    const sender = request.holder ?? (stored.store?.isShared ? self : null)
+    const sender = request.holder ?? (stored.store?.shared ? self : null)
     workers.slotsOf(request.application)?.borrow(sender, request)
   }
 

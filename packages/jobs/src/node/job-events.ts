@@ -36,7 +36,7 @@ export class JobEvents {
     this.waiters = new JobWaiters({
       scheduler,
       self: host.self,
-      ended: async (ids) => await stored.store?.shared.ended(ids),
+      ended: async (ids) => await stored.store?.shared?.ended(ids),
       watch: (job, isFirst) => {
         this.#watches.watch(job, isFirst)
         // This waiter may be the reason why a draining node runs the job.

@@ -2,6 +2,7 @@ import {
   type ApplicationId,
   type FailedDelivery,
   isNodosumError,
+  type MessageStore,
   type NodeId,
   type QueueName,
   type StoredMessage,
@@ -15,7 +16,6 @@ import type { Located, Route, Slot, Workers } from '../engine/workers.ts'
 import { orderingKeyOf } from '../records/job-ids.ts'
 import { lostResult, sizeProblemOf } from '../records/job-results.ts'
 import type { StoredCall } from '../records/stored-call.ts'
-import type { JobStore } from '../store/job-store.ts'
 import { isolationMax, type JobMessage, storeMembers } from '../workers/job-channel.ts'
 import { JobLocator, type SoughtJob } from '../workers/job-locator.ts'
 import type { LeavingWorkers } from '../workers/leaving-workers.ts'
@@ -44,22 +44,21 @@ export interface JobSenderDependencies extends JobHost {
 /** Connects an outbox to the workers of the cluster. */
 export class JobSender implements Workers<StoredCall> {
   readonly pauses: Pauses
-  readonly #store: JobStore
+  readonly #store: MessageStore
   readonly #dependencies: JobSenderDependencies & QueueWorkersDependencies
   readonly #locator: JobLocator
   /** By application, worker and isolation. An idle entry removes itself. */
   readonly #credits = new Map<string, WorkerCredits>()
   #isClosed = false
 
-  constructor(store: JobStore, dependencies: JobSenderDependencies, pauses: Pauses) {
+  constructor(store: MessageStore, dependencies: JobSenderDependencies, pauses: Pauses) {
     const { directory } = dependencies
-    const storeId = directory.members === undefined ? null : store.queues.sharedId
+    const storeId = directory.members === undefined ? null : (store.shared?.id ?? null)
     this.#store = store
     this.pauses = pauses
     this.#dependencies = {
       ...dependencies,
       pauses,
-      lacksRecords: !store.has.records,
       missing: new MissingMethods(dependencies.scheduler),
       storePeers: () => storeMembers(directory, storeId),
       credits: (...target) => this.credits(...target),
@@ -70,7 +69,7 @@ export class JobSender implements Workers<StoredCall> {
   routeOf(...[job, call, crashes]: Parameters<Workers<StoredCall>['routeOf']>): string {
     const { directory, isControl } = this.#dependencies
     const isolation = Math.min(isolationMax, crashes)
-    const { isShared } = this.#store
+    const isShared = this.#store.shared !== null
     const terms = {
       isolation,
       isShared,
@@ -171,10 +170,10 @@ export class JobSender implements Workers<StoredCall> {
       call.lane === application.name
         ? application
         : application.lane(call.lane, { class: call.class })
-    if (!this.#store.has.queues || isControl(message.application))
-      return deliverJob(lane, message, call)
+    if (isControl(message.application)) return deliverJob(lane, message, call)
     const slot = given as WorkerSlot | undefined
-    const isOwn = !this.#store.isShared || call.sender?.from === self || isPinnedId(message.id)
+    const isOwn =
+      this.#store.shared === null || call.sender?.from === self || isPinnedId(message.id)
     const leftMs = Math.max(0, Math.ceil(message.expiresMs - scheduler.wallMs()))
     const nowMs = scheduler.nowMs()
     const terms = {

@@ -116,7 +116,7 @@ export class JobService {
 
   /** Whether other nodes use the same store. */
   get isStoreShared(): boolean {
-    return this.#jobs.stored.store?.isShared === true
+    return this.#jobs.stored.sharedId !== null
   }
 
   /** A snapshot of the outbox; null until the store is open. */

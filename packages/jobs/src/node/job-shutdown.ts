@@ -41,7 +41,7 @@ export class JobShutdown {
     const settled = running
       .returnAll(abortWaitMs)
       .then(() => this.#waitWhile(() => outbox?.isSettling === true, untilMs))
-    if (outbox !== null && store?.isShared) return await outbox.leaveStore(settled)
+    if (outbox !== null && store?.shared) return await outbox.leaveStore(settled)
     await settled
     // A hook may close the node, so the returned jobs cannot wait for the handoff after the hooks.
     await this.handOff(Math.min(abortWaitMs, untilMs - scheduler.nowMs()))
@@ -51,7 +51,7 @@ export class JobShutdown {
   async handOff(timeoutMs: number): Promise<void> {
     const { scheduler, stored, drain } = this.#dependencies
     const { outbox, store } = stored
-    if (outbox === null || store?.isShared !== false || store.figures.pending === 0) return
+    if (outbox === null || store?.shared !== null || store.figures.pending === 0) return
     const untilMs = scheduler.nowMs() + timeoutMs
     const leftMs = (): number => Math.ceil(untilMs - scheduler.nowMs())
     // A job that is on its way to a worker is neither waiting nor running, so the handoff would miss it.

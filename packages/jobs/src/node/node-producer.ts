@@ -44,7 +44,7 @@ export class NodeProducer implements Producer {
   }
 
   get binder(): TransactionBinder | null {
-    return this.#stored.store
+    return this.#stored.binder
   }
 
   encode(

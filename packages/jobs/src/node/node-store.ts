@@ -6,8 +6,10 @@ import {
   type NodeId,
   NodosumError,
   parseNodeId,
+  type StoredMessage,
+  type StoreTransactions,
 } from '@nodosum/kernel'
-import { errorFields, healthCheck, type TableSizes } from '@nodosum/kernel/internal'
+import { acceptStore, errorFields, healthCheck, type TableSizes } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node/internal'
 import {
   type KeyedWork,
@@ -17,15 +19,13 @@ import {
 } from '@nodosum/messaging/internal'
 import { endingOf } from '../attempts/job-frames.ts'
 import { DeadLetters } from '../engine/dead-letters.ts'
-import { Handoff, type LeavingJob } from '../engine/handoff.ts'
+import { Handoff } from '../engine/handoff.ts'
 import { Outbox } from '../engine/outbox.ts'
 import { Pauses } from '../engine/pauses.ts'
 import { invalid } from '../job-errors.ts'
 import type { HandoffChannel, OutboxDependencies } from '../ports.ts'
 import type { AccessRules } from '../queries/ports.ts'
 import type { StoredCall } from '../records/stored-call.ts'
-import { completeStore } from '../store/complete-store.ts'
-import type { JobStore } from '../store/job-store.ts'
 import { turnTakers } from '../workers/job-channel.ts'
 import { type RateRegisters, recordRegisters } from '../workers/stored-rate.ts'
 import { type DeadLetter, deadLetterFormat } from './dead-letters.ts'
@@ -44,7 +44,7 @@ type Sender = { readonly from: string; readonly identity: string | null }
 export class NodeStore {
   readonly deadLetters: DeadLetters<DeadLetter> = DeadLetters.lazy(() => this.open())
   /** These three are null until the store is open. */
-  store: JobStore | null = null
+  store: MessageStore | null = null
   outbox: CallOutbox | null = null
   sender: JobSender | null = null
   readonly deadLetterListeners: Set<(letter: DeadLetter) => void> = new Set()
@@ -69,7 +69,11 @@ export class NodeStore {
 
   /** The id of the store, if it is open and shared. */
   get sharedId(): string | null {
-    return this.store?.queues.sharedId ?? null
+    return this.store?.shared?.id ?? null
+  }
+
+  get binder(): StoreTransactions | null {
+    return this.store?.shared?.transactions ?? null
   }
 
   /** Null unless the outbox is open, and takes new jobs. */
@@ -90,7 +94,7 @@ export class NodeStore {
 
   /** Makes this node obey the pauses of a store. Returns false if it has another store. */
   async readPauses(sharedId: string | null): Promise<boolean> {
-    if (!this.store?.has.sharedJobs || sharedId !== this.sharedId) return false
+    if (!this.store?.shared || sharedId !== this.sharedId) return false
     await this.sender?.pauses.read(this.store.shared)
     this.outbox?.workersChanged()
     this.outbox?.wake()
@@ -103,14 +107,14 @@ export class NodeStore {
     if (!this.hasStore) return undefined
     await this.open()
     if (this.sharedId !== null) return openRegisters?.()
-    return this.store?.has.records ? recordRegisters(this.store.records, scheduler) : undefined
+    return recordRegisters((this.store as MessageStore).records, scheduler)
   }
 
   /** Lets the store hold a `clusterConcurrencyMax` where permits cannot, because the workers do not know each other. */
   limitRunning(application: string, max: number): void {
     if (!this.#dependencies.isAlone) return
     this.#runningMax.set(application, max)
-    this.store?.queues.limitRunning(application, max)
+    this.store?.shared?.queues.limitRunning(application, max)
   }
 
   /** This node, as the access rules of a worker see it. */
@@ -135,7 +139,7 @@ export class NodeStore {
     call: (outbox: CallOutbox, bound: DatabaseClient) => Promise<boolean>,
   ): Promise<boolean> {
     const outbox = this.current ?? (await this.open())
-    return await withBoundTransaction(this.store, { transaction }, (bound) =>
+    return await withBoundTransaction(this.binder, { transaction }, (bound) =>
       call(outbox, bound.transaction),
     )
   }
@@ -177,7 +181,7 @@ export class NodeStore {
     this.#isDraining = true
     const handoff = this.#handoff
     if (handoff === null || !handoff.hasReceivers) return
-    const give = (message: LeavingJob, nowMs: number): Promise<void> =>
+    const give = (message: StoredMessage, nowMs: number): Promise<void> =>
       handoff.send(message, nowMs, leftMs, this.#receiverFilter(message.application))
     await Promise.all([
       this.outbox?.handOver(give, isOver, (id) => handoff.hasReceiver(this.#receiverFilter(id))),
@@ -240,7 +244,7 @@ export class NodeStore {
     const { lastResort, workerStatus, countingNode, onlyEnqueues, onJobEvent } = this.#dependencies
     const openStore = this.#dependencies.openStore ?? this.openVolatileStore
     if (openStore === null) throw noStore()
-    const [store, pauses] = [completeStore(await openStore()), new Pauses()]
+    const [store, pauses] = [acceptStore(await openStore()), new Pauses()]
     // Before the first claim, which a wake-up can cause sooner than a poll.
     await pauses.read(store.shared).catch(async (error: unknown) => {
       // A client may start before its cluster's first server. The store refuses its calls until then.
@@ -248,7 +252,8 @@ export class NodeStore {
       await store.close()
       throw error
     })
-    for (const [application, max] of this.#runningMax) store.queues.limitRunning(application, max)
+    for (const [application, max] of this.#runningMax)
+      store.shared?.queues.limitRunning(application, max)
     this.store = store
     const sender = new JobSender(
       store,
@@ -261,7 +266,7 @@ export class NodeStore {
       ...{ self, options, scheduler, logger, audit, store, pauses, workers: sender },
       ...{ lastResort, workerStatus, countingNode, onlyEnqueues, onJobEvent },
       random: random.stream('outbox'),
-      turnTakers: () => turnTakers(this.#dependencies.directory, store.queues.sharedId),
+      turnTakers: () => turnTakers(this.#dependencies.directory, this.sharedId),
       format,
       parseEnvelope: parseStoredCall,
       formatEnvelope: formatStoredCall,

@@ -1,10 +1,10 @@
 /** Cancels, reschedules or stops one job of this node's store. */
-import type { DeadLetter, StoredJob } from '@nodosum/kernel'
-import type { JobRecord } from '@nodosum/kernel/internal'
+import type { DeadLetter, JobRecord, StoredJob } from '@nodosum/kernel'
 import { isGeneratedId, uniqueKeyOf } from '../records/job-ids.ts'
 import { finishedStatus, type Job } from '../records/job-status.ts'
 import { outcomeRecord } from '../records/kept-job.ts'
 import { runOf } from '../records/stored-schedule.ts'
+import { changePending, findPending, withPayloads } from '../store/any-store.ts'
 import { isOf, rowOf } from './find-job.ts'
 import { type Approval, authorizeJob } from './job-access.ts'
 import type { JobAddress } from './job-arguments.ts'
@@ -85,7 +85,7 @@ async function pendingJobs(
 ): Promise<readonly StoredJob[]> {
   const { store, nowMs, transaction } = context
   const byKey =
-    of && (await store.shared.find(uniqueKeyOf(of.application, of.method, id), nowMs, transaction))
+    of && (await store.shared?.find(uniqueKeyOf(of.application, of.method, id), nowMs, transaction))
   if (byKey?.length) return byKey
   if (of !== undefined && !isGeneratedId(id)) return []
   return (await byMessageId(id, context)).filter((job) => isOf(shownJob(job, context), of))
@@ -143,7 +143,7 @@ export async function changeJobs(
     return [...first, ...(await changeJobs(jobs.slice(jobs.length / 2), change, context))]
   }
   const keptIds = keeping.map(({ id }) => id)
-  const read = keptIds.length === 0 ? [] : await store.shared.withPayloads(keptIds, transaction)
+  const read = keptIds.length === 0 ? [] : await withPayloads(store, keptIds, transaction)
   const payloads = new Map(read.map(({ id, payload }) => [id, payload]))
   const whole = jobs.map((job) => ({ ...job, payload: payloads.get(job.id) }))
   const stops = change === 'stop'
@@ -157,7 +157,7 @@ export async function changeJobs(
     .map((run) => ({ ...run, state: 'cancelled' as const, finishedMs: nowMs }))
   const changed = new Set(
     await context.betweenHandoffs(() =>
-      store.shared.change(jobs, dueMs, transaction, { records, runs, stops }),
+      changePending(store, jobs, dueMs, transaction, { records, runs, stops }),
     ),
   )
   return jobs.filter(({ id }) => changed.has(id))
@@ -199,5 +199,5 @@ function byMessageId(
   id: string,
   { store, nowMs, transaction }: QueryContext,
 ): Promise<readonly StoredJob[]> {
-  return store.shared.find(id, nowMs, transaction)
+  return findPending(store, id, nowMs, transaction)
 }

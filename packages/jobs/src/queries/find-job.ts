@@ -9,7 +9,7 @@ import {
   labelsOf,
   type Progress,
 } from '../records/job-status.ts'
-import { outcomeIn } from '../store/fallbacks.ts'
+import { outcomeIn } from '../store/any-store.ts'
 import type { FoundJob } from '../waiters/job-waiters.ts'
 import { authorizeJob } from './job-access.ts'
 import type { JobAddress } from './job-arguments.ts'
@@ -48,7 +48,7 @@ export async function findJob(
   if (status === null && withReplaced && isGeneratedId(id) && uniqueKeyIn(id) !== null)
     status = await statusOf(replacedIdOf(id), context)
   if (status !== null && !isOf(status, of)) status = null
-  if (status === null && of !== undefined && store.has.sharedJobs)
+  if (status === null && of !== undefined && store.shared !== null)
     status = await statusOfKey(
       uniqueKeyOf(of.application, of.method, id),
       fromPosition ?? 0,
@@ -61,7 +61,7 @@ export async function findJob(
   return {
     ...shown,
     node: self,
-    isShared: store.isShared,
+    isShared: store.shared !== null,
     ...(fromPosition !== undefined && { position }),
   }
 }
@@ -93,8 +93,8 @@ async function statusOfKey(
 ): Promise<PlacedStatus | null> {
   const status = await statusOf(key, context)
   if (status?.position === undefined || status.position >= fromPosition) return status
-  const latest = await context.store.shared.latestOf(key)
-  return latest === null ? null : await statusOf(latest, context)
+  const latest = await context.store.shared?.latestOf(key)
+  return latest ? await statusOf(latest, context) : null
 }
 
 async function statusOf(id: string, context: QueryContext): Promise<PlacedStatus | null> {

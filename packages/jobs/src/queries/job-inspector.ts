@@ -3,6 +3,7 @@ import {
   isNodosumError,
   type JobReport,
   type JobState,
+  type MessageStore,
   type NodeId,
 } from '@nodosum/kernel'
 import { membersOf } from '@nodosum/messaging/internal'
@@ -10,7 +11,6 @@ import { decodeResult } from '../records/job-results.ts'
 import type { JobStatus, KeptState } from '../records/job-status.ts'
 import { decodeValue, unstorable } from '../records/job-values.ts'
 import { openedValue } from '../records/kept-job.ts'
-import type { JobStore } from '../store/job-store.ts'
 import type { FoundJob } from '../waiters/job-waiters.ts'
 import type { WorkerLimit } from '../workers/worker-slots.ts'
 import { type AccessContext, denialOf, isRestricted } from './job-access.ts'
@@ -60,7 +60,7 @@ interface JobInspectorDependencies
     StoredSchedulesDependencies {
   /** This node's store, which is null until it is open. */
   readonly stored: {
-    readonly store: JobStore | null
+    readonly store: MessageStore | null
     readonly deadLetters: { read(id: string): Promise<object | null> }
   }
   readonly parseEnvelope: ParseEnvelope
@@ -214,7 +214,7 @@ export class JobInspector {
   /** Reads the last finished steps of a job in this node's store, oldest first. */
   async steps(messageId: string): Promise<{ name: string; result: unknown }[]> {
     const { stored, codec } = this.#dependencies
-    return ((await stored.store?.shared.steps(messageId, stepsShown)) ?? []).map(
+    return ((await stored.store?.shared?.steps(messageId, stepsShown)) ?? []).map(
       ({ name, value }) => ({
         name: decodeURIComponent(name.replace('step ', '')),
         result: value.startsWith(unstorable)

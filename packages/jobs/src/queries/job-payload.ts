@@ -4,6 +4,7 @@ import type { EncodedPayload } from '@nodosum/kernel/codec'
 import type { EncodedStatus } from '../records/job-status.ts'
 import { bytesOf } from '../records/job-values.ts'
 import { openedValue } from '../records/kept-job.ts'
+import { withPayloads } from '../store/any-store.ts'
 import { authorizeJob } from './job-access.ts'
 import type { JobAddress } from './job-arguments.ts'
 import type { QueryContext } from './query-context.ts'
@@ -27,7 +28,7 @@ export async function findPayload(
     return { payload: { bytes, cbor: parseEnvelope(row.envelope)?.cbor ?? false } }
   }
   // Only the transaction sees a job that it has enqueued.
-  const [own] = transaction === undefined ? [] : await store.shared.withPayloads([id], transaction)
+  const [own] = transaction === undefined ? [] : await withPayloads(store, [id], transaction)
   const [job] = own?.payload ? [own] : await store.jobs({ id, nowMs, withPayload: true }, first)
   if (job?.payload) return found(job, job.payload)
   const [letter] = await store.deadLetters({ id }, first)

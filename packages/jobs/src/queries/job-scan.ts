@@ -1,6 +1,11 @@
 /** Reads the unfinished or dead jobs of this node's store in pages, for lists, counts and changes of many jobs. */
-import { type DeadLetter, type JobState, NodosumError, type StoredJob } from '@nodosum/kernel'
-import type { ListHint } from '@nodosum/kernel/internal'
+import {
+  type DeadLetter,
+  type JobState,
+  type ListHint,
+  NodosumError,
+  type StoredJob,
+} from '@nodosum/kernel'
 import { jobOf, type ListedJob, labelsOf } from '../records/job-status.ts'
 import { authorizeJob } from './job-access.ts'
 import { checkMessageId } from './job-arguments.ts'

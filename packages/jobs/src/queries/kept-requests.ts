@@ -1,7 +1,6 @@
 /** Lists and purges the kept jobs of this node's store, one page per request. */
 
-import { type JobCounts, NodosumError } from '@nodosum/kernel'
-import type { JobRecord, KeptLists } from '@nodosum/kernel/internal'
+import { type JobCounts, type JobRecord, type KeptLists, NodosumError } from '@nodosum/kernel'
 import { withoutStack } from '../engine/retry-policy.ts'
 import { isGeneratedId, recordIdsOf } from '../records/job-ids.ts'
 import type { EncodedStatus, JobLabels, KeptState, ListedJob } from '../records/job-status.ts'

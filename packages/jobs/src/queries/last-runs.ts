@@ -1,5 +1,5 @@
 /** Reads what became of the last job of each stored schedule. */
-import type { ScheduleRow, StoredRun } from '@nodosum/kernel/internal'
+import type { ScheduleRow, StoredRun } from '@nodosum/kernel'
 import type { EncodedStatus } from '../records/job-status.ts'
 import type { StoredSchedule } from './job-api.ts'
 import type { QueryContext } from './query-context.ts'
@@ -13,8 +13,8 @@ export async function lastRunsOf(
 ): Promise<LastRun[]> {
   if (rows.length === 0) return []
   const keys = rows.map(({ key }) => key)
-  const runs = await context.store.shared.lastRuns(keys, context.nowMs)
-  return await Promise.all(rows.map((row) => lastRunOf(row, runs.get(row.key), context)))
+  const runs = await context.store.shared?.lastRuns(keys, context.nowMs)
+  return await Promise.all(rows.map((row) => lastRunOf(row, runs?.get(row.key), context)))
 }
 
 async function lastRunOf(

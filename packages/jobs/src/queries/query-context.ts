@@ -1,17 +1,23 @@
-import type { DatabaseClient, DeadLetter, JobReport, Logger, StoredJob } from '@nodosum/kernel'
+import type {
+  DatabaseClient,
+  DeadLetter,
+  JobReport,
+  Logger,
+  MessageStore,
+  StoredJob,
+} from '@nodosum/kernel'
 import type { Located } from '../engine/workers.ts'
 import type { JobWriter } from '../enqueue/store-jobs.ts'
 import type { Job } from '../records/job-status.ts'
 import type { QueueOfLetter } from '../records/revive-letters.ts'
 import type { StoredCall } from '../records/stored-call.ts'
 import type { StoreCount } from '../stats/store-counter.ts'
-import type { JobStore } from '../store/job-store.ts'
 import type { AccessContext } from './job-access.ts'
 import type { ParseEnvelope } from './ports.ts'
 
 /** What a node needs to answer one request from its store. */
 export interface QueryContext extends AccessContext {
-  readonly store: JobStore
+  readonly store: MessageStore
   readonly writer: JobWriter<StoredCall>
   readonly parseEnvelope: ParseEnvelope
   readonly logger: Logger

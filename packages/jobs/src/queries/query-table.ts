@@ -97,7 +97,7 @@ function change<Request>(
 }
 
 const queries: { readonly [Name in Verb]: Entry<Requests[Name]> } = {
-  identify: open(({ store, self }) => store.queues.sharedId ?? `@${self}`),
+  identify: open(({ store, self }) => store.shared?.id ?? `@${self}`),
   count: open(({ store, nowMs }) => store.queues.count(nowMs)),
   sharedCount: read(sharedCount),
   report: read(report),

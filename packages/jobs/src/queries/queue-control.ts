@@ -15,7 +15,7 @@ import { membersOf, ownIdOption } from '@nodosum/messaging/internal'
 import type { Producer } from '../enqueue/enqueue-calls.ts'
 import { invalid } from '../job-errors.ts'
 import type { Job } from '../records/job-status.ts'
-import { requireShared } from '../store/features.ts'
+import { requireShared } from '../store/require-shared.ts'
 import type { BulkAnswer, BulkRequest } from './change-all.ts'
 import { authorizeJob, loggedName, writeAudit } from './job-access.ts'
 import type { BulkOptions, JobQueue, Jobs, QueuedMethod } from './job-api.ts'
@@ -84,11 +84,7 @@ export class QueueControl {
 
   async paused(): ReturnType<Jobs['paused']> {
     const context = await this.#dependencies.context()
-    const names = await requireShared(
-      context?.store ?? null,
-      'jobs.paused()',
-      false,
-    ).shared.pauses()
+    const names = await requireShared(context?.store, 'jobs.paused()').pauses()
     return names
       .map((name) => name.split(' '))
       .map(([application = '', method]) => ({ application, ...(method && { method }) }))
@@ -208,7 +204,7 @@ export class QueueControl {
   /** Whether the application or one of its methods is paused. A node without the store must assume so. */
   async #isPaused({ application }: QueueNames): Promise<boolean> {
     const store = (await this.#dependencies.context())?.store
-    if (!store?.has.sharedJobs) return true
+    if (!store?.shared) return true
     return (await store.shared.pauses()).some((name) => name.split(' ')[0] === application)
   }
 
@@ -218,7 +214,7 @@ export class QueueControl {
     const names = queueOf(call, queue)
     const { application, method = null } = names
     const found = await this.#dependencies.context()
-    const { shared } = requireShared(found?.store ?? null, call)
+    const shared = requireShared(found?.store, call)
     const context = found as QueryContext
     const name = method === null ? application : `${application} ${method}`
     const what = name.replace(' ', '.')

@@ -1,7 +1,13 @@
 /** Gives stored jobs and schedules the current options of their contract, for `retryAll` with `refreshOptions`. */
 
-import { type DeadLetter, NodosumError, type StoredJob } from '@nodosum/kernel'
-import { asciiJson, neverExpiresInMs, type ScheduleRow } from '@nodosum/kernel/internal'
+import {
+  type DeadLetter,
+  NodosumError,
+  type ScheduleRow,
+  type SharedJobs,
+  type StoredJob,
+} from '@nodosum/kernel'
+import { asciiJson, neverExpiresInMs } from '@nodosum/kernel/internal'
 import type { MessageMethod } from '@nodosum/messaging'
 import { type JobOptions, jobOptions } from '@nodosum/messaging/internal'
 import { attemptsLeft } from '../engine/retry-policy.ts'
@@ -11,8 +17,7 @@ import { isRecord, parseRecord } from '../json-checks.ts'
 import { groupLimitOf } from '../records/group-limit.ts'
 import type { JobFeatures } from '../records/stored-call.ts'
 import { type JobTemplate, scheduleKeyOf } from '../records/stored-schedule.ts'
-import { requireGroupLimits } from '../store/features.ts'
-import type { CompleteSharedJobs } from '../store/job-store.ts'
+import { requireShared } from '../store/require-shared.ts'
 import { type Approval, authorizeJob } from './job-access.ts'
 import type { QueryContext } from './query-context.ts'
 
@@ -65,7 +70,7 @@ export async function refreshJob(
   const envelope = asciiJson(JSON.stringify({ ...call, deliveriesMax }))
   const { id, position } = job
   const groupLimit = groupLimitOf(call)
-  if (groupLimit) requireGroupLimits(store)
+  if (groupLimit) requireShared(store, 'groupConcurrencyMax')
   const isChanged = await store.rewrite({
     id,
     position,
@@ -84,6 +89,7 @@ export async function refreshSchedules(
   approval: Approval,
 ): Promise<string | null> {
   const { shared } = context.store
+  if (shared === null) return null
   const {
     application,
     current: { method },
@@ -102,7 +108,7 @@ export async function refreshSchedules(
 async function refreshSchedule(
   first: ScheduleRow,
   { current, group, revision }: RefreshSchedulesRequest,
-  shared: CompleteSharedJobs,
+  shared: SharedJobs,
 ): Promise<void> {
   const { key } = first
   // The row is read again only if another call has just changed it.

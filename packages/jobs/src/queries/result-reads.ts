@@ -1,12 +1,17 @@
 /** Bounds the bytes of the results that are being read at once, from this process's store and from other nodes. */
-import { isNodosumError, NodosumError } from '@nodosum/kernel'
-import type { JobRecord, JobSnapshot } from '@nodosum/kernel/internal'
+import {
+  isNodosumError,
+  type JobRecord,
+  type JobSnapshot,
+  type MessageStore,
+  NodosumError,
+} from '@nodosum/kernel'
 import { isLargeResult, sizeProblemOf } from '../records/job-results.ts'
 import type { EncodedStatus } from '../records/job-status.ts'
 import { valueBytesMax } from '../records/job-values.ts'
 import { missingKeyOf } from '../records/kept-job.ts'
 import { NodeQueues, ReadQueue } from '../records/read-queue.ts'
-import type { JobStore } from '../store/job-store.ts'
+import { snapshotOf } from '../store/any-store.ts'
 import type { QueryContext } from './query-context.ts'
 
 /** The size of a result is unknown until it has been read, so each read counts as the largest that was seen lately. */
@@ -55,7 +60,7 @@ interface StoreReads {
   readonly pages: ReadQueue
 }
 
-const storeReads = new WeakMap<JobStore, StoreReads>()
+const storeReads = new WeakMap<MessageStore, StoreReads>()
 
 function readsOf({ store, resultBytesMax }: QueryContext): StoreReads {
   let reads = storeReads.get(store)
@@ -71,7 +76,7 @@ export function readSnapshot(id: string, context: QueryContext): Promise<JobSnap
   const { store, nowMs, transaction } = context
   const { sizes, lookups } = readsOf(context)
   const read = async (): Promise<JobSnapshot> => {
-    const snapshot = await store.shared.snapshot(id, nowMs, transaction)
+    const snapshot = await snapshotOf(store, id, nowMs, transaction)
     for (const { value } of snapshot.records) sizes.saw(value)
     return snapshot
   }

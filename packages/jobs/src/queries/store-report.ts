@@ -21,7 +21,7 @@ export async function sharedCount(
   { countOf, ageMaxMs }: CountOf,
   context: QueryContext,
 ): Promise<StoreCount | null> {
-  if (countOf === null || countOf !== context.store.queues.sharedId || isDeniedAdmin(context))
+  if (countOf === null || countOf !== context.store.shared?.id || isDeniedAdmin(context))
     return null
   return (await context.ownCount?.(ageMaxMs).catch(() => null)) ?? null
 }

@@ -1,6 +1,6 @@
-import { newBootId, type Random } from '@nodosum/kernel'
+import { newBootId, type Random, type ScheduleRow, type SharedJobs } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
-import { asciiJson, type ScheduleRow } from '@nodosum/kernel/internal'
+import { asciiJson } from '@nodosum/kernel/internal'
 import { type CallOptions, checkCallOptions } from '@nodosum/kernel/options/internal'
 import type { MessageMethod } from '@nodosum/messaging'
 import {
@@ -13,7 +13,6 @@ import type { Producer } from '../enqueue/enqueue-calls.ts'
 import { jobOfSchedule, jobOfTick } from '../enqueue/job-template.ts'
 import { type JobRow, storeJobs } from '../enqueue/store-jobs.ts'
 import { invalid } from '../job-errors.ts'
-import { groupLimitOf } from '../records/group-limit.ts'
 import { decodeValue, encodeValue } from '../records/job-values.ts'
 import type { StoredCall } from '../records/stored-call.ts'
 import {
@@ -24,8 +23,7 @@ import {
 } from '../records/stored-schedule.ts'
 import { parseTiming, timingOptions } from '../schedules/definition.ts'
 import { ticksFrom, ticksOf } from '../schedules/timing.ts'
-import { checkTransaction, requireGroupLimits, requireShared } from '../store/features.ts'
-import type { CompleteSharedJobs } from '../store/job-store.ts'
+import { requireShared } from '../store/require-shared.ts'
 import { authorizeJob, authorizeSend, denialOf, writeAudit } from './job-access.ts'
 import type {
   InTransaction,
@@ -100,7 +98,6 @@ export class StoredSchedules {
     const terms = { group, headers, orderingKey }
     const job = await jobOfSchedule(producer, call, method as MessageMethod, payload, terms)
     const { key, shared, context } = await this.#open(call, { id, of }, { transaction })
-    if (groupLimitOf(job.call)) requireGroupLimits(context.store)
     const template: JobTemplate = {
       envelope: context.writer.formatEnvelope(job.call),
       payload: encodeValue(codec, codec.decode(job.payload, job.call.cbor), "a schedule's payload"),
@@ -239,7 +236,7 @@ export class StoredSchedules {
     const prefix = [application, method]
       .map((name) => (name === undefined ? '' : `${name}/`))
       .join('')
-    const { shared } = requireShared(context?.store ?? null, call, false)
+    const shared = requireShared(context?.store, call)
     const { whole, part } = search === undefined ? {} : keyPatternsOf(search)
     const from = after.startsWith(prefix) ? after.replace(afterMethod, `/${keyEnd}`) : prefix
     const to = prefix + keyEnd
@@ -267,12 +264,11 @@ export class StoredSchedules {
     call: string,
     { id, of }: ReturnType<typeof addressOf>,
     options?: InTransaction,
-  ): Promise<{ key: string; shared: CompleteSharedJobs; context: QueryContext }> {
+  ): Promise<{ key: string; shared: SharedJobs; context: QueryContext }> {
     checkCallOptions(call, options, transactionOptions)
     const found = await this.#dependencies.context(options?.transaction)
-    const { shared } = requireShared(found?.store ?? null, call)
+    const shared = requireShared(found?.store, call)
     const context = found as QueryContext
-    checkTransaction(context.store, options?.transaction, `${call} with a transaction`)
     authorizeJob(of, context)
     return { key: scheduleKeyOf(of.application, of.method, id), shared, context }
   }

@@ -1,9 +1,7 @@
 /** The dead letters that their method keeps for less time than the node. A sorted list says when each is due. */
-import type { StoredMessage } from '@nodosum/kernel'
-import type { JobRecord } from '@nodosum/kernel/internal'
+import type { JobRecord, MessageStore, StoredMessage } from '@nodosum/kernel'
 import type { Envelope } from '../ports.ts'
-import { removeDeadLetters } from '../store/fallbacks.ts'
-import type { JobStore } from '../store/job-store.ts'
+import { removeDeadLetters } from '../store/any-store.ts'
 import { messageIdIn, positionOf } from './kept-job.ts'
 
 const list = 'dead-letter-expiry'
@@ -30,7 +28,7 @@ export function expiryRecord(
 }
 
 export async function deleteExpiredLetters(
-  store: JobStore,
+  store: MessageStore,
   nowMs: number,
   mayGoOn: () => boolean,
 ): Promise<void> {

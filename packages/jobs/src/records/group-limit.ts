@@ -1,4 +1,4 @@
-import type { Placement } from '@nodosum/kernel/internal'
+import type { Placement } from '@nodosum/kernel'
 import { tagsOf } from './kept-job.ts'
 
 export interface GroupedEnvelope {

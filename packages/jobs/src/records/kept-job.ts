@@ -1,8 +1,8 @@
 /** The records of a kept job: its outcome, its labels and payload, and its entries in the lists that find it. */
 
 import { createHash } from 'node:crypto'
-import { NodosumError } from '@nodosum/kernel'
-import { asciiJson, type JobRecord, type KeptLists } from '@nodosum/kernel/internal'
+import { type JobRecord, type KeptLists, NodosumError } from '@nodosum/kernel'
+import { asciiJson } from '@nodosum/kernel/internal'
 import { type EncodedStatus, type JobLabels, labelsOf, type ShownEnvelope } from './job-status.ts'
 
 const timeDigits = 14

@@ -1,6 +1,5 @@
-import type { Scheduler, TimerHandle } from '@nodosum/kernel'
+import type { MessageStore, Scheduler, TimerHandle } from '@nodosum/kernel'
 import { asciiJson, within } from '@nodosum/kernel/internal'
-import type { JobStore } from '../store/job-store.ts'
 
 /** A process that is killed loses the changes of this interval. */
 export const saveIntervalMs = 2_000
@@ -10,7 +9,7 @@ const closeTimeoutMs = 1_000
 const namePrefix = 'latest:'
 
 export interface ProcessRecordDependencies {
-  readonly store: JobStore
+  readonly store: MessageStore
   readonly scheduler: Scheduler
   /** Differs after each restart. */
   readonly processId: string
@@ -26,14 +25,12 @@ export class ProcessRecord<Value> {
   #timer: TimerHandle | null = null
   #saving: Promise<void> | null = null
   #isChanged = false
-  #isClosed: boolean
+  #isClosed = false
 
   constructor(kind: string, snapshot: Snapshot<Value>, dependencies: ProcessRecordDependencies) {
-    const { records, has } = dependencies.store
     this.#dependencies = dependencies
-    this.#id = `${kind} ${records.cluster}`
+    this.#id = `${kind} ${dependencies.store.records.cluster}`
     this.#snapshot = snapshot
-    this.#isClosed = !has.records
   }
 
   changed(): void {

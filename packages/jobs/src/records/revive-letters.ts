@@ -1,12 +1,11 @@
 /** Requeues many dead letters. A store writes the calls that are made together in one statement or transaction. */
-import type { DeadLetter } from '@nodosum/kernel'
+import type { DeadLetter, MessageStore } from '@nodosum/kernel'
 import { asciiJson } from '@nodosum/kernel/internal'
 import { parseRecord } from '../json-checks.ts'
-import type { JobStore } from '../store/job-store.ts'
 import { groupLimitOf } from './group-limit.ts'
 
 /** Returns nothing for a job that a node has to examine first. That costs two more writes. */
-export type QueueOfLetter = (letter: DeadLetter) => Parameters<JobStore['revive']>[4]
+export type QueueOfLetter = (letter: DeadLetter) => Parameters<MessageStore['revive']>[4]
 
 /** A store may copy or read the payloads of a batch, which must not outlast a statement's timeout. */
 const batchBytes = 4_194_304
@@ -27,7 +26,7 @@ export function* batchesOf<Job extends { readonly payloadBytes: number }>(
 
 /** No letter becomes due before one that precedes it. Resolves with the count of those that were still there. */
 export async function reviveLetters(
-  store: JobStore,
+  store: MessageStore,
   letters: readonly DeadLetter[],
   nowMs: number,
   expiresInMs: (letter: DeadLetter) => number,
@@ -35,7 +34,7 @@ export async function reviveLetters(
 ): Promise<number> {
   let count = 0
   for (const batch of batchesOf(letters)) {
-    if (store.has.rewrites) await Promise.all(batch.map((one) => forgetRuns(store, one)))
+    await Promise.all(batch.map((one) => forgetRuns(store, one)))
     const revived = await Promise.all(
       batch.map((one) =>
         store.revive(one.position, nowMs, nowMs + expiresInMs(one), one.id, queueOf?.(one)),
@@ -47,7 +46,10 @@ export async function reviveLetters(
 }
 
 /** A requeued job starts afresh, so that its duration omits its time as a dead letter. */
-async function forgetRuns(store: JobStore, { id, position, envelope }: DeadLetter): Promise<void> {
+async function forgetRuns(
+  store: MessageStore,
+  { id, position, envelope }: DeadLetter,
+): Promise<void> {
   const { runHistory, ...call } = parseRecord(envelope)
   if (runHistory === undefined) return
   await store.rewrite({

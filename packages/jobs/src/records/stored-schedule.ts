@@ -1,6 +1,5 @@
 /** The content of a stored schedule's row, and the jobs that it enqueues. */
-import type { MessageToStore } from '@nodosum/kernel'
-import type { RunEnd, ScheduleRow } from '@nodosum/kernel/internal'
+import type { MessageToStore, RunEnd, ScheduleRow } from '@nodosum/kernel'
 import type { ShownEnvelope } from './job-status.ts'
 
 /** The JSON in a row's `value`: the job that each tick enqueues. */

@@ -1,6 +1,5 @@
 /** A job that has run a step after learning of its last attempt may have undone its work, so a replay could repeat only a part. */
-import type { Logger } from '@nodosum/kernel'
-import type { JobStore } from '../store/job-store.ts'
+import type { Logger, MessageStore } from '@nodosum/kernel'
 
 /** The name of the record that marks such a job. */
 export const undoneRecord = 'undone'
@@ -14,11 +13,11 @@ const loggedIdsMax = 10
 
 /** Omits the dead letters with that mark. @param logger is told which and why */
 export async function withoutUndone<Letter extends { readonly id: string }>(
-  { records, has }: JobStore,
+  { records, shared }: MessageStore,
   letters: readonly Letter[],
   logger: Logger | null,
 ): Promise<readonly Letter[]> {
-  if (!has.sharedJobs) return letters
+  if (shared === null) return letters
   const found = await Promise.all(letters.map(({ id }) => records.read(id)))
   const marks = found.flat().filter(({ name }) => name === undoneRecord)
   const ids = new Set(marks.map(({ id }) => id))

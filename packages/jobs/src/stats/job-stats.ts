@@ -196,7 +196,7 @@ export class JobStats {
     // In a shared store, `pending` also has the jobs that other nodes have finished since the last count.
     const rows = Math.max(
       Math.min(this.#countedRows, pending + dead),
-      store.queues.scannedBytes / scannedBytesPerRow,
+      (store.shared?.queues.scannedBytes ?? 0) / scannedBytesPerRow,
     )
     const intervalMs = rows * (this.#isWatched ? watchedIntervalPerRowMs : countIntervalPerRowMs)
     if (scheduler.nowMs() - this.#countedMs >= intervalMs) {

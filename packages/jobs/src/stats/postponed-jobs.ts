@@ -160,7 +160,7 @@ export class PostponedJobs {
     if (watched.progress !== undefined && job?.state === 'delayed') return true
     // The envelope does not show the progress of a run that is still going on, or that has failed.
     const record = (await store.records.read(id)).find(({ name }) => name === 'progress')
-    const [step] = await store.shared.steps(id, 1)
+    const [step] = (await store.shared?.steps(id, 1)) ?? []
     const progress = JSON.stringify([record && parseRecord(record.value).progress, step?.name])
     watched.progress ??= progress
     return watched.progress === progress

@@ -1,5 +1,4 @@
-import type { JobCounts, NodeId, Scheduler } from '@nodosum/kernel'
-import type { JobStore } from '../store/job-store.ts'
+import type { JobCounts, MessageStore, NodeId, Scheduler } from '@nodosum/kernel'
 
 const timeoutMinMs = 500
 /** A node that has given no count is left alone for this long, so that it delays only one count. */
@@ -22,7 +21,7 @@ export interface CountingNode {
 }
 
 interface Dependencies {
-  readonly store: JobStore
+  readonly store: MessageStore
   readonly scheduler: Scheduler
   readonly workers: {
     isDormant?(route: string): boolean
@@ -55,14 +54,14 @@ export class StoreCounter {
   /** Asks the counting node, and falls back to `own`. */
   async shared(ageMaxMs: number): Promise<StoreCount> {
     const { store, scheduler, countingNode } = this.#dependencies
-    if (!store.has.sharedCounts) return await this.own(0)
+    if (store.shared === null) return await this.own(0)
     const node = countingNode?.find()
     if (!node || (node === this.#failed?.node && scheduler.nowMs() < this.#failed.untilMs))
       return await this.own(ageMaxMs)
     // A large table has a long interval, and takes long to scan.
     const timeoutMs = Math.ceil(Math.max(timeoutMinMs, ageMaxMs / 10))
     const count = await countingNode?.ask(node, ageMaxMs, timeoutMs).catch(() => null)
-    if (count) store.queues.adoptCount(count.counts, count.bytes, count.scannedBytes)
+    if (count) store.shared.queues.adoptCount(count.counts, count.bytes, count.scannedBytes)
     else this.#failed = { node, untilMs: scheduler.nowMs() + askAgainMs }
     return count ?? (await this.own(ageMaxMs))
   }
@@ -82,7 +81,7 @@ export class StoreCounter {
       const nodes = gone.get(one.application)
       return nodes === undefined ? one : { ...one, goneNodes: [...nodes] }
     })
-    const [atMs, scannedBytes] = [scheduler.nowMs(), store.queues.scannedBytes]
+    const [atMs, scannedBytes] = [scheduler.nowMs(), store.shared?.queues.scannedBytes ?? 0]
     const count = { counts, bytes: store.figures.bytes, scannedBytes, tookMs: atMs - startedMs }
     this.#last = { count, atMs }
     return { ...count, ageMs: 0 }

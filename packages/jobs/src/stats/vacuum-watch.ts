@@ -32,7 +32,7 @@ export class VacuumWatch {
     if (atMs < this.#nextMs) return
     this.#nextMs = atMs + intervalMs
     try {
-      const problem = await store.queues.checkVacuum(atMs)
+      const problem = await store.shared?.queues.checkVacuum(atMs)
       if (problem && this.#found === null)
         logger.warn({ event: 'store.old_snapshot' }, `${problem.detail}. ${problem.remedy}`)
       this.#found = problem ? { problem, atMs } : null

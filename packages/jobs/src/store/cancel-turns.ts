@@ -1,16 +1,16 @@
 /**
- * A store of one process cancels a job in two writes: it deletes the row, and then stores the outcome. In between, the job
+ * A local store cancels a job in two writes: it deletes the row, and then stores the outcome. In between, the job
  * is nowhere. So reads of kept jobs take turns with these cancellations.
  */
-import type { JobStore } from './job-store.ts'
+import type { MessageStore } from '@nodosum/kernel'
 
 type Side = 'cancel' | 'read'
 
-const inProgress = new WeakMap<JobStore, Record<Side, Set<Promise<unknown>>>>()
+const inProgress = new WeakMap<MessageStore, Record<Side, Set<Promise<unknown>>>>()
 
 /** Runs `work` once the earlier calls of the other side have ended. */
 export function inTurn<Result>(
-  store: JobStore,
+  store: MessageStore,
   side: Side,
   work: () => Promise<Result>,
 ): Promise<Result> {

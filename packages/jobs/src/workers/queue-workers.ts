@@ -27,8 +27,6 @@ export interface QueueWorkersDependencies
   readonly missing: MissingMethods
   readonly leaving?: LeavingWorkers
   readonly pauses?: Pauses
-  /** This node's store cannot keep what `upgraded` jobs need, so they wait for another node. */
-  readonly lacksRecords?: boolean
   /** Whether this node runs the application's jobs although it is draining. */
   readonly lastResort?: (application: string) => boolean
   channel(): JobChannel
@@ -73,9 +71,8 @@ export class QueueWorkers implements Route, CreditUser {
   }
 
   mode(): ReturnType<Route['mode']> {
-    const { self, directory, storePeers, missing, leaving, pauses, lacksRecords } =
-      this.#dependencies
-    const { node, chosen, pinned, open, anonymous, method, upgraded } = this.#route
+    const { self, directory, storePeers, missing, leaving, pauses } = this.#dependencies
+    const { node, chosen, pinned, open, anonymous, method } = this.#route
     if (directory.isJoining === true || (pinned && node !== self)) return 'none'
     if (pauses?.stops(this.#name.application, method)) return 'none'
     if (open) return 'open'
@@ -91,7 +88,6 @@ export class QueueWorkers implements Route, CreditUser {
     if (untried.length > 0) this.#all = untried
     else if (method !== undefined)
       this.#all = missing.without(this.#name.application, method, this.#all)
-    if (upgraded && lacksRecords) this.#all = []
     if (leaving !== undefined)
       this.#all = leaving.without(this.#name.application, method, this.#all)
     const peers = anonymous ? [] : storePeers()

@@ -1,5 +1,10 @@
-import { isNodosumError, type LockStore, NodosumError, type Scheduler } from '@nodosum/kernel'
-import type { JobRecords } from '@nodosum/kernel/internal'
+import {
+  isNodosumError,
+  type JobRecords,
+  type LockStore,
+  NodosumError,
+  type Scheduler,
+} from '@nodosum/kernel'
 import { parseRecord } from '../json-checks.ts'
 
 /** A worker's recent starts in groups, each with the age of its last start at the time of the report. */

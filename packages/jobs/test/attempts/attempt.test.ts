@@ -9,7 +9,6 @@ import { sharedMemoryStore } from '../../../store/src/memory/memory-store.ts'
 import type { Attempt, Work } from '../../src/attempts/attempt.ts'
 import { RunningJobs } from '../../src/attempts/running-jobs.ts'
 import { WorkerDrain } from '../../src/attempts/worker-drain.ts'
-import { completeStore } from '../../src/store/complete-store.ts'
 import { RecentResults } from '../../src/waiters/recent-results.ts'
 import type { JobChannel } from '../../src/workers/job-channel.ts'
 import { job } from '../fixtures.ts'
@@ -34,7 +33,7 @@ interface Start extends Partial<Pick<Work, 'withKey' | 'afterFailure'>> {
 /** A worker with a shared store that has one job. `start` runs an attempt of that job. */
 async function worker() {
   const { scheduler, advance } = virtualTime()
-  const store = completeStore(await sharedMemoryStore(30_000)(() => false).open())
+  const store = await sharedMemoryStore(30_000)(() => false).open()
   await store.append(job)
   const drain = new WorkerDrain(() => false)
   const slots = { taken: 0 }

@@ -5,7 +5,6 @@ import { sharedMemoryStore } from '../../../store/src/memory/memory-store.ts'
 import { simulatedScheduler } from '../../../testkit/src/index.ts'
 import { JobSteps } from '../../src/attempts/job-steps.ts'
 import { decodeValue, unstorable } from '../../src/records/job-values.ts'
-import { completeStore } from '../../src/store/complete-store.ts'
 import { job } from '../fixtures.ts'
 
 const codec = new PayloadCodec({ depthMax: 8, itemsMax: 100, bytesMax: 1_000 })
@@ -14,8 +13,8 @@ const stopped = new Error('the job was stopped')
 
 /** Returns two attempts of one job. `stop` aborts the first, and returns the result of a step. */
 async function setUp() {
-  const source = sharedMemoryStore(30_000, { mocksTransactions: true })(() => false)
-  const store = completeStore(await source.open({ cluster: 'shop' }))
+  const source = sharedMemoryStore(30_000)(() => false)
+  const store = await source.open({ cluster: 'shop' })
   await store.append(job)
   const attempt = ({ signal }: AbortController) =>
     new JobSteps(job.id, {

@@ -1,4 +1,4 @@
-import type { StoredMessage } from '@nodosum/kernel'
+import type { MessageStore, StoredMessage } from '@nodosum/kernel'
 import { type Mock, vi } from 'vitest'
 import { memoryStore } from '../../../store/src/memory/memory-store.ts'
 import { Completer } from '../../src/engine/completer.ts'
@@ -9,8 +9,6 @@ import type { Poller } from '../../src/engine/poller.ts'
 import { Recorder } from '../../src/engine/recorder.ts'
 import { fixedRoute, type Workers } from '../../src/engine/workers.ts'
 import type { Envelope, OutboxDependencies } from '../../src/ports.ts'
-import { completeStore } from '../../src/store/complete-store.ts'
-import type { JobStore } from '../../src/store/job-store.ts'
 import { firstPage, job, noJitter, outboxDependencies } from '../fixtures.ts'
 import { type RecordingLogger, recordingLogger } from '../recording-logger.ts'
 import { type VirtualTime, virtualTime } from '../virtual-time.ts'
@@ -18,7 +16,7 @@ import { type VirtualTime, virtualTime } from '../virtual-time.ts'
 type Parts = ConstructorParameters<typeof Executor<Envelope>>[0]
 
 export interface ClaimedJob extends VirtualTime, Omit<Parts, 'scheduler' | 'deliver'> {
-  readonly store: { -readonly [Name in keyof JobStore]: JobStore[Name] }
+  readonly store: { -readonly [Name in keyof MessageStore]: MessageStore[Name] }
   readonly message: StoredMessage
   readonly call: Envelope
   readonly logger: RecordingLogger
@@ -42,7 +40,7 @@ export async function claimedJob({
 }: JobSetup = {}): Promise<ClaimedJob> {
   const time = virtualTime(1_000)
   const { scheduler, nowMs } = time
-  const store = completeStore(await memoryStore().open())
+  const store = await memoryStore().open()
   const call = { deliveriesMax: 3, ...given }
   const message = {
     ...job,

@@ -1,13 +1,12 @@
 import { type MessageStore, type StoredMessage, silentLogger } from '@nodosum/kernel'
 import { sleep } from '@nodosum/kernel/internal'
 import { describe, expect, it, vi } from 'vitest'
-import { memoryStore } from '../../../store/src/memory/memory-store.ts'
+import { memoryStore, sharedMemoryStore } from '../../../store/src/memory/memory-store.ts'
 import type { Claim } from '../../src/engine/claim-queue.ts'
 import { Claimer } from '../../src/engine/claimer.ts'
 import { Lease } from '../../src/engine/lease.ts'
 import { OutboxState } from '../../src/engine/outbox-state.ts'
 import type { Route } from '../../src/engine/workers.ts'
-import { completeStore } from '../../src/store/complete-store.ts'
 import { defaults, job, storeFailure } from '../fixtures.ts'
 import { virtualTime } from '../virtual-time.ts'
 
@@ -42,7 +41,8 @@ async function claiming(given: Partial<World> = {}) {
     const [messages] = await Promise.all([inner.due({ ...wanted, limit }), take(world.claimMs)])
     return messages.map((one) => ({ ...one, payload: { length: world.bytes } as Uint8Array }))
   })
-  const store = completeStore({ ...inner, due, leaseMs: world.leaseMs })
+  const { shared } = await sharedMemoryStore(world.leaseMs ?? 0)(() => false).open()
+  const store = { ...inner, due, shared: world.leaseMs === null ? null : shared }
   const state = new OutboxState(store, silentLogger, scheduler)
   const demands: Record<string, number> = {}
   const notify = vi.fn()

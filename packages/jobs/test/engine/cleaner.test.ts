@@ -1,10 +1,9 @@
 import type { MessageStore } from '@nodosum/kernel'
 import { describe, expect, it, vi } from 'vitest'
-import { memoryStore } from '../../../store/src/memory/memory-store.ts'
+import { memoryStore, sharedMemoryStore } from '../../../store/src/memory/memory-store.ts'
 import { Cleaner } from '../../src/engine/cleaner.ts'
 import type { OutboxOptions } from '../../src/options.ts'
 import { TaskFailures } from '../../src/stats/task-failures.ts'
-import { completeStore } from '../../src/store/complete-store.ts'
 import { defaults, firstPage, job, storeFailure } from '../fixtures.ts'
 import { recordingLogger } from '../recording-logger.ts'
 import { virtualTime } from '../virtual-time.ts'
@@ -31,7 +30,7 @@ function cleaning(
   const logger = recordingLogger()
   const failures = new TaskFailures(logger, scheduler)
   const cleaner = new Cleaner({
-    store: completeStore(store),
+    store: store,
     scheduler,
     logger,
     failures,
@@ -73,34 +72,30 @@ describe('Cleaner', () => {
     expect(await keptAfter(60_000)).toHaveLength(3)
   })
 
-  it.each([50, 51])(
-    'forgets expired keys only in a store that is over half full (%i of 100 bytes)',
-    async (bytes) => {
-      const figures = { pending: 0, dead: 0, bytes, bytesMax: 100 }
-      const store = { ...(await memoryStore().open()), figures, forgetKeys: vi.fn() }
-      await cleaning(store, { idempotencyWindowMs: 4_000 }).advance()
-      expect(store.forgetKeys.mock.calls).toEqual(bytes > 50 ? [[6_000]] : [])
-    },
-  )
+  it('has the store forget the keys from before the window', async () => {
+    const store = { ...(await memoryStore().open()), forgetKeys: vi.fn() }
+    await cleaning(store, { idempotencyWindowMs: 4_000 }).advance()
+    expect(store.forgetKeys.mock.calls).toEqual([[6_000]])
+  })
 
   it('runs the other tasks while one fails, and reports it until it recovers', async () => {
     const store = await storeWithDeadLetters()
-    store.prune = () => Promise.reject(storeFailure())
+    store.forgetKeys = () => Promise.reject(storeFailure())
     const { keptAfter, advance, failures } = cleaning(store, { deadLettersMax: 0 })
     expect([await keptAfter(9_999), failures.problems()]).toEqual([[], []])
     await advance(1)
     expect(failures.problems()).toMatchObject([
       { detail: expect.stringContaining('the disk has failed') },
     ])
-    store.prune = async () => {}
+    store.forgetKeys = async () => {}
     await advance(5_000)
     expect(failures.problems()).toEqual([])
   })
 
   it('warns once of the stranded jobs of another cluster, and reports them while they exist', async () => {
-    const store = await memoryStore().open()
+    const store = await sharedMemoryStore(30_000)(() => false).open()
     const stranded = [{ cluster: 'old', count: 4 }]
-    Object.assign(store.queues ?? {}, { abandoned: async () => stranded })
+    Object.assign(store.shared?.queues ?? {}, { abandoned: async () => stranded })
     const { cleaner, advance, logger } = cleaning(store)
     await advance(60_000)
     expect(cleaner.abandoned).toMatchObject([{ title: 'Jobs of the cluster old are stranded' }])

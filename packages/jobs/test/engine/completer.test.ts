@@ -13,14 +13,6 @@ describe('Completer', () => {
     expect(placed).not.toHaveBeenCalled()
   })
 
-  it('announces the next job of an ordering key', async () => {
-    const { completer, message, call, placed } = await claimedJob({
-      call: { orderingKey: 'user', priority: 2 },
-    })
-    await completer.ack(message, call)
-    expect(placed.mock.calls).toEqual([[queue, 0, 2]])
-  })
-
   it.each([
     [{}, 200],
     [{ redeliveryMinMs: 500 }, 1_000],

@@ -1,8 +1,7 @@
-import type { JobQueues, MessageStore } from '@nodosum/kernel'
+import type { MessageStore, SharedQueues } from '@nodosum/kernel'
 import { sleep } from '@nodosum/kernel/internal'
 import { describe, expect, it, vi } from 'vitest'
 import { Lease } from '../../src/engine/lease.ts'
-import { completeStore } from '../../src/store/complete-store.ts'
 import { job, storeFailure } from '../fixtures.ts'
 import { virtualTime } from '../virtual-time.ts'
 
@@ -12,18 +11,22 @@ const claimUntil = (untilMs: number) => ({ id: 'job', attempts: 1, untilMs })
 
 function leasing(overrides: Partial<MessageStore> = {}) {
   const { scheduler, advance, nowMs } = virtualTime()
-  const renew = vi.fn<NonNullable<JobQueues['renew']>>(async () => [])
+  const renew = vi.fn<SharedQueues['renew']>(async () => [])
   const settle = vi.fn<MessageStore['settle']>(async () => true)
-  const store = { leaseMs: 300, queues: { renew }, settle, ...overrides } as MessageStore
+  const store = {
+    shared: { leaseMs: 300, queues: { renew } },
+    settle,
+    ...overrides,
+  } as MessageStore
   const onError = vi.fn()
-  const lease = new Lease(completeStore(store), scheduler, nowMs, onError)
+  const lease = new Lease(store, scheduler, nowMs, onError)
   const runFor = (ms: number, held = message) => void lease.renewDuring(held, sleep(scheduler, ms))
   return { lease, scheduler, advance, renew, settle, onError, runFor }
 }
 
 describe('Lease', () => {
   it('never expires or renews in a store of one process', () => {
-    const { lease, scheduler } = leasing({ leaseMs: null })
+    const { lease, scheduler } = leasing({ shared: null })
     void lease.renewDuring(message, new Promise(() => {}))
     expect([lease.untilMs(5), scheduler.pendingTimers]).toEqual([Number.MAX_SAFE_INTEGER, 0])
     expect(() => lease.close()).not.toThrow()

@@ -25,8 +25,8 @@ async function resting(ids = ['a', 'b', 'c', 'd']) {
       polls.push({ id, atMs: scheduler.nowMs() })
       return { ready: world.ready, nextDueMs: null, clockMs: scheduler.nowMs() }
     }
-    Object.assign(store.queues ?? {}, { poll })
-    Object.assign(store, { prune })
+    Object.assign(store.queues, { poll })
+    Object.assign(store, { forgetKeys: prune })
     const nowMs = () => scheduler.nowMs() + 400 * at
     outboxes.push(
       new Outbox({

@@ -2,7 +2,6 @@ import type { MessageStore } from '@nodosum/kernel'
 import { expect, it } from 'vitest'
 import type { QueryContext } from '../../src/queries/query-context.ts'
 import { answerQuery, isVerb } from '../../src/queries/query-table.ts'
-import { completeStore } from '../../src/store/complete-store.ts'
 
 it.each(['archive', 'constructor'])('does not take the unknown verb %s for another', (verb) => {
   expect(isVerb(verb)).toBe(false)
@@ -16,12 +15,12 @@ it.each([
   ['dead', { deadLetters: async () => [row], payloadOf: async () => row.payload }],
   ['kept', { records: { lists: { read: async () => [outcome] } } }],
 ])('judges a request for a payload by the stored job, which is %s', async (_, parts) => {
-  const given = { queues: {}, deadLetters: async () => [], ...parts }
+  const given = { jobs: async () => [], deadLetters: async () => [], ...parts }
   const judge = ({ application }: { application: string }) => ({
     refusal: application === 'public' ? null : 'denied',
   })
   const context = {
-    store: completeStore(given as unknown as MessageStore),
+    store: given as unknown as MessageStore,
     access: { isDryRun: false, judge, hidesJobsFrom: () => true },
     caller: {},
     nowMs: 1,

@@ -13,7 +13,7 @@ const problem = { title: 'An old snapshot', detail: 'pid 7', remedy: 'End it.' }
 async function watching() {
   const store = await sharedMemoryStore(30_000)(() => false).open()
   const checkVacuum = vi.fn(async (): Promise<HealthProblem | null> => problem)
-  Object.assign(store.queues ?? {}, { checkVacuum })
+  Object.assign(store.shared?.queues ?? {}, { checkVacuum })
   const { scheduler, advance } = virtualTime(0)
   const logger = recordingLogger()
   const outbox = new Outbox({

@@ -1,5 +1,4 @@
 /** The part of a message store that keeps one queue per application and route. */
-import type { HealthProblem } from './health.ts'
 import type { DatabaseClient } from './sql-client.ts'
 
 /**
@@ -16,9 +15,9 @@ export interface Placement {
   readonly route: string
   /** Jobs with a higher priority are claimed first. */
   readonly priority: number
-  /** Of the jobs of one application with this key, only the oldest can be claimed. */
+  /** In a shared store: of the jobs of one application with this key, only the oldest can be claimed. */
   readonly orderingKey?: string | undefined
-  /** The job starts only while fewer than `max` jobs of its application with this `key` are running. @internal */
+  /** In a shared store: the job starts only while fewer than `max` jobs of its application with this `key` are running. */
   readonly groupLimit?: { readonly key: string; readonly max: number } | undefined
   /** Whether a worker may be running the job. */
   readonly isRunning: boolean
@@ -48,19 +47,6 @@ export interface JobCounts extends Readonly<Record<JobState, number>> {
 
 /** Queue operations. A job is ready to be claimed when its due time is 0. */
 export interface JobQueues {
-  /** The same for all nodes that share the store. Null if only one process uses it. */
-  readonly sharedId: string | null
-  readonly supportsOrdering: boolean
-  /** Whether claims obey `Placement.groupLimit`. False while only a migration is missing. @internal */
-  readonly supportsGroupLimits?: boolean | undefined
-  /** Whether `append` uses `MessageToStore.claimOffer`. @internal */
-  readonly takesClaimOffers?: boolean | undefined
-  /** What the last count had to read, including the rows of finished jobs that await vacuum. @internal */
-  readonly scannedBytes?: number
-  /** Updates the store's figures from a count, which another node may have made. @internal */
-  adoptCount?(counts: readonly JobCounts[], bytes: number, scannedBytes: number): void
-  /** The jobs whose claim committed after its deadline, and is being undone. @internal */
-  readonly unclaimingIds?: readonly string[]
   /**
    * Makes due jobs ready, moves lapsed claims to `lost` and expired jobs to `unrouted`.
    *
@@ -72,23 +58,12 @@ export interface JobQueues {
       readonly position: number
     })[]
     readonly nextDueMs: number | null
-    /** In a store with `shared`: the paused queues and the time of the next stored schedule, if there are any. */
+    /** In a shared store: the paused queues and the time of the next stored schedule, if there are any. */
     readonly pauses?: readonly string[] | undefined
     readonly nextTickMs?: number | undefined
     /** The time by the store's own clock, if it has one. Idle nodes take turns to poll by it. */
     readonly clockMs?: number | undefined
   }>
-  /** Extends the claims of running jobs in a shared store. Resolves with the ids that others have taken or stopped. */
-  renew?(
-    claims: readonly {
-      readonly position: number
-      readonly id: string
-      readonly attempts: number
-    }[],
-    untilMs: number,
-    /** The ids of the jobs that may have another attempt. Such a job counts as taken if that attempt has completed it. */
-    contested: readonly string[],
-  ): Promise<readonly string[]>
   /**
    * @param isDormant selects the routes whose jobs do not count toward `oldestDueMs`. It marks the background count,
    * which may show another node's changes to many dead letters some seconds late
@@ -100,38 +75,22 @@ export interface JobQueues {
   /**
    * Like `count`, but also counts the entries of the `KeptLists` that start with a prefix. A job that finishes during
    * the call is counted once, and so is one that has both its row and its outcome.
-   *
-   * @internal
    */
-  countWithKept?(
+  countWithKept(
     nowMs: number,
     prefix: string,
   ): Promise<{
     readonly stored: readonly JobCounts[]
     readonly kept: readonly (readonly [list: string, count: number])[]
   }>
-  /** Counts the jobs of other clusters in a shared store that have no running node. */
-  abandoned?(
-    nowMs: number,
-  ): Promise<readonly { readonly cluster: string; readonly count: number }[]>
-  /** Reports what keeps the database from reclaiming the rows of finished jobs. `nowMs` is on a monotonic clock. */
-  checkVacuum?(nowMs: number): Promise<HealthProblem | null>
-  /** Sets the listener for jobs that this process makes ready because their ordering key or group has room. @internal */
-  watchKeys?(onReady: (job: QueueName & { readonly priority: number }) => void): void
-  /** Makes the first job of each ordering key or group ready if its wake-up was lost. */
-  recoverKeys?(nowMs: number): Promise<void>
   /** Deletes a job. Resolves with false if it is running, dead or unknown. */
   cancel(id: string): Promise<boolean>
   /** Sets a job's due time, and defers its expiry as much. Resolves like `cancel`. */
   reschedule(id: string, dueMs: number): Promise<boolean>
-  /** Resolves with a pending job's priority, which `raisePriority` may have changed, or with null. @internal */
-  priorityOf?(id: string): Promise<number | null>
-  /** Gives those of an application's jobs that are not running at least this priority, until they are next put back. @internal */
-  raisePriority?(application: string, ids: readonly string[], priority: number): Promise<void>
-  /** Marks a job until its next attempt is claimed. See `wokenMs` of a settlement. @internal */
-  markWoken?(id: string, transaction?: DatabaseClient): Promise<void>
-  /** Whether a job that this process has claimed has that mark. Only a store that hands jobs off needs it. @internal */
-  isWoken?(id: string): boolean
-  /** Makes claims leave at most `max` jobs of an application running, counting those of all processes. @internal */
-  limitRunning?(application: string, max: number): void
+  /** Resolves with a pending job's priority, which `raisePriority` may have changed, or with null. */
+  priorityOf(id: string): Promise<number | null>
+  /** Gives those of an application's jobs that are not running at least this priority, until they are next put back. */
+  raisePriority(application: string, ids: readonly string[], priority: number): Promise<void>
+  /** Marks a job until its next attempt is claimed. See `wokenMs` of a settlement. */
+  markWoken(id: string, transaction?: DatabaseClient): Promise<void>
 }

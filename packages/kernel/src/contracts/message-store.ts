@@ -2,11 +2,11 @@
 
 import type { Logger } from '../core/logger.ts'
 import type { NodosumError } from '../core/nodosum-error.ts'
-import type { TableSizes } from '../core/table-sizes.ts'
 import type { JobQueues, JobState, Placement, QueueName } from './job-queues.ts'
-import type { JobRecords, SharedJobs } from './job-records.ts'
+import type { JobRecords } from './job-records.ts'
 import type { LockStore } from './lock-store.ts'
 import type { NodeRegistry } from './node-registry.ts'
+import type { SharedJobs } from './shared-jobs.ts'
 import type { DatabaseClient, SqlClient } from './sql-client.ts'
 import type {
   DeadLetter,
@@ -24,14 +24,14 @@ interface Claim {
   readonly attempts: number
   /** The latest lease expiry that the claimant has requested. */
   readonly untilMs: number
-  /** Whether the job is stored as running. If set, a shared store should check it together with `attempts`. */
+  /** Whether the job is stored as running. Set for a shared store, which checks it together with `attempts`. */
   readonly isRunning?: boolean | undefined
   /**
-   * Set if the job was claimed from the route `lost`. A shared store should check that it is still there, because an
+   * Set if the job was claimed from the route `lost`. A shared store checks that it is still there, because an
    * attempt that was taken back leaves its number to the next one.
    */
   readonly isLost?: true | undefined
-  /** Set if the job has a `groupKey`. The store then wakes the next job of that group. @internal */
+  /** Set if the job has a `groupKey`. The store then wakes the next job of that group. */
   readonly group?: { readonly application: string; readonly key: string } | undefined
 }
 
@@ -48,21 +48,21 @@ export type Settlement = {
       /** A call of `due` is likely to follow, so a shared store may write both together. */
       readonly precedesClaim?: boolean | undefined
     }
-  /** Retry: the message is due again at `dueMs`. Also renews the lease of an in-flight message. */
+  /** Retry: the message is due again at `dueMs`, or ready at once if that is 0. */
   | {
       readonly kind: 'postponed'
       readonly dueMs: number
-      /** For a store with `queues`. Default: the message stays in its queue. */
+      /** Default: the message stays in its queue. */
       readonly placement?: Placement | undefined
-      /** Is added to the expiry. A custom store may ignore it. */
+      /** Is added to the expiry. */
       readonly deferredMs?: number | undefined
-      /** The job has failed, so a replacement that commits later ends it. A custom store may ignore it. */
+      /** In a shared store: the job has failed, so a replacement that commits later ends it. */
       readonly givesWay?: boolean | undefined
-      /** When it is due, the job goes behind those that are ready then. A custom store may ignore it. */
+      /** When it is due, the job goes behind those that are ready then. */
       readonly goesBehind?: boolean | undefined
-      /** Replaces `dueMs`, and cancels `deferredMs`, if `JobQueues.markWoken` has marked the job. @internal */
+      /** Replaces `dueMs`, and cancels `deferredMs`, if `JobQueues.markWoken` has marked the job. */
       readonly wokenMs?: number | undefined
-      /** Replaces the envelope. A custom store may ignore it. */
+      /** Replaces the envelope. */
       readonly envelope?: string | undefined
       readonly attempts: number
       readonly failures: readonly FailedDelivery[]
@@ -70,9 +70,9 @@ export type Settlement = {
   /** Moves the message to the dead-letter queue. */
   | {
       readonly kind: 'dead'
-      /** Replaces the envelope. A custom store may ignore it. */
+      /** Replaces the envelope. */
       readonly envelope?: string | undefined
-      /** Deletes the message instead. @internal */
+      /** Deletes the message instead. */
       readonly isDiscarded?: boolean | undefined
       readonly diedMs: number
       readonly reason: string
@@ -159,32 +159,39 @@ export interface StoreStats {
   readonly problem?: NodosumError | null | undefined
 }
 
+/** Receives the sizes of a store's in-memory tables, for the metric `nodosum_map_size`. */
+export interface StoreTables {
+  add(kind: string, table: { readonly size: number; readonly max: number }): void
+}
+
+/** The terms of a claim. */
+export interface ClaimTerms {
+  readonly nowMs: number
+  /** The claimed messages are due again at this time, or when a local store is next opened. */
+  readonly untilMs: number
+  readonly limit: number
+  /** Limits the total payload size. A single message may exceed it. */
+  readonly bytesMax: number
+}
+
 /**
  * Durable storage for jobs. Once a call has resolved, its effect survives a process crash or a power failure.
  * Every call can reject with `STORE_FAILED`, and with `SHUT_DOWN` after `close`.
+ *
+ * A store is local or shared. Only one process uses a local store, whose calls take effect in their order. When it
+ * opens, it ends the claims of the previous process.
  */
 export interface MessageStore {
   readonly figures: StoreStats
-  /** Reports the sizes of the store's in-memory tables. */
-  countTables?(tables: TableSizes): void
-  /** How long a claim excludes other nodes unless it is renewed. Null if only one process uses the store. */
-  readonly leaseMs: number | null
-  /** Without this, all applications share one queue, whose messages are pushed to the workers. */
-  readonly queues?: JobQueues | undefined
-  /** Without this, jobs cannot keep a result or progress. */
-  readonly records?: JobRecords | undefined
-  /** With `records`, in a store that all nodes share. */
-  readonly shared?: SharedJobs | undefined
-  /** Without this, a list of the newest jobs reads all of them. @internal */
-  readonly newest?: NewestRows | undefined
-  /** Without `records`: the cause and its remedy, for the errors of the features that need them. */
-  readonly recordsObstacle?: string | undefined
-  /** Tells the store that a feature has failed for lack of `records`, so that `figures.problem` can report it. */
-  reportMissingRecords?(message: string): void
-  /** Lets the store start background work that is due. Called after each poll. */
-  maintain?(): void
+  /** Null in a local store. */
+  readonly shared: SharedJobs | null
+  readonly queues: JobQueues
+  readonly records: JobRecords
+  readonly newest: NewestRows
+  /** Reports the store's bounded in-memory tables, if it has any. */
+  countTables(tables: StoreTables): void
   /** Sums up a page of the rows that may be in a group. With null, the caller lists them instead. */
-  tallyGroup?(
+  tallyGroup(
     filter: {
       readonly nowMs: number
       readonly group: string
@@ -194,8 +201,8 @@ export interface MessageStore {
     },
     page: { readonly after: number; readonly limit: number },
   ): Promise<readonly GroupTally[] | null>
-  /** Lists the pending messages after a position, or finds one by `id`. Required with `queues`. */
-  jobs?(
+  /** Lists the pending messages after a position, or finds one by `id`. */
+  jobs(
     filter: {
       readonly nowMs: number
       readonly id?: string | undefined
@@ -212,78 +219,52 @@ export interface MessageStore {
   /**
    * Inserts a message and resolves with its position.
    *
-   * @param transaction the caller's transaction, for a store that lives in the caller's database. Without
-   * `bindTransaction` it is passed on unchanged, so it can be any `DatabaseClient`
+   * @param transaction the caller's transaction. Only a shared store gets one
    * @throws `STORE_FULL`, `LIMIT_PENDING`
    */
   append(message: MessageToStore, transaction?: SqlClient): Promise<number>
-  /**
-   * Like `append`, but inserts all messages or none, and resolves with their positions. Each has a `placement`.
-   * `emit` requires it, and `queues`.
-   */
-  appendAll?(
+  /** Like `append`, but inserts all messages or none, and resolves with their positions. */
+  appendAll(
     messages: readonly MessageToStore[],
     transaction?: SqlClient,
   ): Promise<readonly number[]>
-  /**
-   * Runs `call` synchronously, with a client to pass to the other methods in place of the caller's. They refuse it once
-   * the transaction that is open now has ended. A client that is already bound stays as it is.
-   * `call` returns a promise. For a pool or a client outside a transaction, the result rejects with `CONFIG_INVALID`.
-   */
-  bindTransaction?<Result>(client: DatabaseClient, call: (bound: DatabaseClient) => Result): Result
-  /**
-   * Marks a message as handled within a transaction, for deduplication. Resolves with false if it was already
-   * marked. Only stores that live in the caller's database implement this.
-   */
-  firstTime?(transaction: SqlClient, application: string, id: string): Promise<boolean>
-  /**
-   * For a store whose transactions are mocks: deletes a record of `firstTime` or `recordKey` when its handler has
-   * failed, in place of a rollback.
-   */
-  undoMockedRecord?(
-    application: string,
-    record: { readonly id: string } | { readonly key: string },
-  ): Promise<void>
-  /** Deletes the records that have outlived the store's own retention. The outbox calls it every minute. */
-  prune?(): Promise<void>
   /** Returns the fingerprint recorded for an idempotency key after `sinceMs`, or null if there is none. */
   fingerprintOf(application: string, key: string, sinceMs: number): Promise<string | null>
   /**
    * Records an idempotency key and resolves with null. If the key was already recorded after `sinceMs`,
    * resolves with the existing fingerprint instead. May delete older records.
    *
-   * @param transaction the caller's transaction, for a store that lives in the caller's database
+   * @param transaction as for `append`
    */
   recordKey(
     handled: HandledKey,
     times: { readonly nowMs: number; readonly sinceMs: number },
     transaction?: SqlClient,
   ): Promise<string | null>
-  /** Deletes idempotency keys recorded up to `untilMs`. Needed if keys count towards `bytesMax`. */
-  forgetKeys?(untilMs: number): Promise<void>
+  /** May delete the idempotency keys that were recorded up to `untilMs`. It is called every minute. */
+  forgetKeys(untilMs: number): Promise<void>
   /**
-   * Claims due messages, roughly oldest first, and increments their `attempts`. They become due again at
-   * `untilMs`, or when the claiming process exits, if the store can detect that.
-   *
-   * @param bytesMax limit for the total payload size; a single message may exceed it
-   * @param pinnedPrefix a shared store skips messages whose id starts with `pin-` but not with this prefix,
-   * until they expire: they are pinned to another node
+   * Claims the ready messages of a queue, by priority and then oldest first. It increments their `attempts`, marks
+   * them as running, and removes the mark of `JobQueues.markWoken`.
    */
-  due(wanted: {
-    readonly nowMs: number
-    readonly untilMs: number
-    readonly limit: number
-    readonly bytesMax: number
-    readonly pinnedPrefix?: string | undefined
-    /** Claims only the ready messages of this queue, by priority and then oldest first. */
-    readonly queue?: QueueName | undefined
-    /** With `queue`: leaves the messages with a lower priority. */
-    readonly priorityMin?: number | undefined
-    /** With `queue`: false claims the messages without counting an attempt or marking them as running. */
-    readonly isAttempt?: boolean | undefined
-    /** With `queue`: the node that will run the messages, if it is known. */
-    readonly worker?: string | undefined
-  }): Promise<readonly StoredMessage[]>
+  due(
+    wanted: ClaimTerms & {
+      readonly queue: QueueName
+      /** Leaves the messages with a lower priority. */
+      readonly priorityMin?: number | undefined
+      /** False only hides the messages until `untilMs`, and leaves their attempts and marks. */
+      readonly isAttempt?: boolean | undefined
+      /** The node that will run the messages, if it is known. */
+      readonly worker?: string | undefined
+    },
+  ): Promise<readonly StoredMessage[]>
+  /**
+   * Claims messages of any queue, ready or not, which are to move to another store. It increments their `attempts`, and
+   * leaves their marks. It skips those whose due time is beyond the range of `Date`, as that of a running job is.
+   *
+   * @throws `CONFIG_INVALID` in a shared store, whose jobs every node can claim
+   */
+  claimForHandoff(wanted: ClaimTerms): Promise<readonly StoredMessage[]>
   /**
    * Acks, reschedules or dead-letters a message. Resolves with false if the message is no longer pending or
    * `settlement.claim` is stale.
@@ -312,17 +293,16 @@ export interface MessageStore {
     dueMs: number,
     expiresMs: number,
     id?: string,
-    /** The queue that the job belongs in. A store may ignore it, and leave the job unrouted. */
+    /** The queue that the job belongs in. Default: the route `unrouted`. */
     queue?: Pick<Placement, 'route' | 'priority'>,
   ): Promise<boolean>
   /** Replaces the envelope and priority of a dead letter, or of a job that is not running. False if there is none. */
-  rewrite?(job: {
+  rewrite(job: {
     readonly id: string
     readonly position: number
     readonly isDead: boolean
     readonly envelope: string
     readonly priority: number
-    /** @internal */
     readonly groupLimit?: Placement['groupLimit']
   }): Promise<boolean>
   /** Permanently deletes the matching dead letters and resolves with the count. */
@@ -333,12 +313,9 @@ export interface MessageStore {
    * @param ids the expected message ids, as for `payloadOf`
    */
   remove(positions: readonly number[], ids?: readonly string[]): Promise<number>
-  /**
-   * Deletes up to `limit` dead letters, oldest first, but never one of the newest `keep`. Resolves with the count.
-   * A shared store needs this, because a node's `figures` miss what other nodes delete.
-   */
-  trimDeadLetters?(keep: number, limit: number): Promise<number>
-  /** Writes an online backup to a new file. */
+  /** Deletes up to `limit` dead letters, oldest first, but never one of the newest `keep`. Resolves with the count. */
+  trimDeadLetters(keep: number, limit: number): Promise<number>
+  /** Writes an online backup to a new file. @throws `CONFIG_INVALID` if the store's database has its own backups */
   backUp(path: string): Promise<void>
   /** Resolves when all earlier writes are on disk. */
   close(): Promise<void>
@@ -367,7 +344,7 @@ export interface StoreSource {
     /** With `isClient` and `skipsCount`: reads the schema in this transaction, and takes another connection only to migrate. */
     readonly transaction?: DatabaseClient | undefined
   }): Promise<MessageStore>
-  /** See `MessageStore.bindTransaction`. This one works before the store is open. */
+  /** See `StoreTransactions.bindTransaction`. This one works before the store is open. */
   bindTransaction?<Result>(client: DatabaseClient, call: (bound: DatabaseClient) => Result): Result
   /** Resolves when the store's server responds. A starting node waits for this. @throws `STORE_FAILED` */
   ping?(signal: { addEventListener(type: 'abort', listener: () => void): void }): Promise<void>

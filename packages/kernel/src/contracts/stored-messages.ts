@@ -12,7 +12,7 @@ export interface MessageToStore {
   readonly payload: Uint8Array
   readonly acceptedMs: number
   readonly expiresMs: number
-  /** The earliest time at which `due` may claim the message. */
+  /** When a poll makes the message ready. 0 if it is ready at once. */
   readonly dueMs: number
   /**
    * Number of delivery attempts started. Pass 1 to deliver the message right away, without claiming it
@@ -21,9 +21,9 @@ export interface MessageToStore {
   readonly attempts: number
   /** True if the message replaces one that is deleted afterwards. Size limits must not reject it. */
   readonly isReplacement?: boolean | undefined
-  /** For a store with `queues`. Default: the route `unrouted`. */
+  /** Default: the route `unrouted`. */
   readonly placement?: Placement | undefined
-  /** With `placement`: the failed attempts on the node that handed the message off. */
+  /** The failed attempts on the node that handed the message off. */
   readonly failures?: readonly FailedDelivery[] | undefined
   /** Lets a shared store insert a ready job as claimed by its sender, unless it would overtake another. @internal */
   readonly claimOffer?:
@@ -65,12 +65,14 @@ export interface StoredMessage extends MessageToStore {
   readonly position: number
   /** Failed attempts, oldest first. */
   readonly failures: readonly FailedDelivery[]
-  /** In a store with `queues`: the due time of the latest delay, retry or reschedule. */
+  /** The due time of the latest delay, retry or reschedule. */
   readonly runAtMs?: number | undefined
-  /** In a store with `queues`: its place in its queue, if it has gone behind later messages. @internal */
+  /** In a claim: its place among the positions, if it has gone behind later messages. */
   readonly turn?: number | undefined
-  /** In a claim: the key of its `Placement.groupLimit`. @internal */
+  /** In a claim: the key of its `Placement.groupLimit`. */
   readonly groupKey?: string | undefined
+  /** Whether `JobQueues.markWoken` has marked it. A local store tells that in `claimForHandoff`, and when `jobs` finds an `id`. */
+  readonly isWoken?: boolean | undefined
 }
 
 /** A pending message without its payload. */

@@ -32,7 +32,7 @@ export class JobOffers {
     return false
   }
 
-  countTables(tables: TableSizes): void {
+  countTables(tables: Pick<TableSizes, 'add'>): void {
     tables.add('job_caches', this.#offers)
   }
 }

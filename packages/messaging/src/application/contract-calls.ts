@@ -137,7 +137,7 @@ export function contractCalls(
         const waiting = { leftMs, signal: options?.signal }
         const captured = awaitValidation(environment, method, 'payload', validation, waiting)
         const copy = copiedOptions(options)
-        return withBoundTransaction(outbox.store, copy, (bound) =>
+        return withBoundTransaction(outbox.binder, copy, (bound) =>
           captured.then((snapshot) => deliver(lane, snapshot, bound, method)),
         )
       } catch (error) {

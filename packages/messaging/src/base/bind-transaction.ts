@@ -1,6 +1,6 @@
-import type { DatabaseClient, MessageStore } from '@nodosum/kernel'
+import type { DatabaseClient, StoreSource } from '@nodosum/kernel'
 
-export type TransactionBinder = Pick<MessageStore, 'bindTransaction'>
+export type TransactionBinder = Pick<StoreSource, 'bindTransaction'>
 
 /**
  * Runs a call with its option `transaction` bound to the transaction that is open now. Every call that takes the

@@ -6,8 +6,8 @@ import type { GivenKey, KeyedWork, OnMocked, ScopedKey } from './stored-keys.ts'
 export interface OutboxPort {
   /** False on a node without `dataDirectory` or `store`. */
   readonly hasStore: boolean
-  /** Null until the store is open. */
-  readonly store: TransactionBinder | null
+  /** Null until a shared store is open. */
+  readonly binder: TransactionBinder | null
   /** Opens the store. @throws `CONFIG_INVALID` if no store is configured */
   open(): Promise<unknown>
   /** Marks a message as handled within a transaction. Resolves to false for a duplicate. */

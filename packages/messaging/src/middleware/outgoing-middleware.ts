@@ -47,11 +47,11 @@ export function untypedCall(
 /** Runs a node's middleware around the calls of user applications. */
 export class OutgoingChain {
   readonly #chain: Chain<OutgoingCall>
-  readonly #outbox: Pick<OutboxPort, 'store'>
+  readonly #outbox: Pick<OutboxPort, 'binder'>
 
   constructor(
     middleware: readonly OutgoingMiddleware[],
-    outbox: Pick<OutboxPort, 'store'> = { store: null },
+    outbox: Pick<OutboxPort, 'binder'> = { binder: null },
   ) {
     this.#outbox = outbox
     this.#chain = new Chain('outgoingMiddleware', middleware)
@@ -71,7 +71,7 @@ export class OutgoingChain {
     const { headers = {}, correlationId } = (copy ?? {}) as Metadata
     const plain: OutgoingCall = { kind, application, method, payload, headers, correlationId }
     const call = mark === undefined ? plain : { ...plain, isAdapter: true }
-    return withBoundTransaction(this.#outbox.store, copy, (bound) => {
+    return withBoundTransaction(this.#outbox.binder, copy, (bound) => {
       const last = (): Result => {
         const metadata = { headers: call.headers, correlationId: call.correlationId }
         checkMetadata('outgoingMiddleware', metadata)

@@ -55,7 +55,7 @@ function ignore(): void {}
 
 const noJobs: JobsPort = {
   outbox: {
-    ...{ hasStore: false, store: null },
+    ...{ hasStore: false, binder: null },
     ...{ open: rejectCall, firstTime: rejectCall, firstTimeOfKey: rejectCall },
     onceForKey: async (_key, work) => void (await work.run()),
   },
@@ -96,8 +96,8 @@ export class JobsSlot implements OutboxPort {
     return this.port.outbox.hasStore
   }
 
-  get store(): OutboxPort['store'] {
-    return this.port.outbox.store
+  get binder(): OutboxPort['binder'] {
+    return this.port.outbox.binder
   }
 
   readonly open: OutboxPort['open'] = () => this.port.outbox.open()

@@ -336,8 +336,8 @@ describe('a draining node', () => {
     // The handoff's claim must not count as an attempt.
     await first.orders.send('receiver', 'tea', { ...atLeastOnce, notBefore, deliveriesMax: 1 })
     // Claim the message, as the handoff does before sending it.
-    const wanted = { nowMs: notBefore.getTime(), untilMs: Number.MAX_SAFE_INTEGER }
-    await (await store.open()).due({ ...wanted, limit: 1, bytesMax: 1 })
+    const wanted = { nowMs: cluster.scheduler.wallMs(), untilMs: Number.MAX_SAFE_INTEGER }
+    await (await store.open()).claimForHandoff({ ...wanted, limit: 1, bytesMax: 1 })
     const second = cluster.node('second', {}, () => store.open())
     const handled: number[] = []
     const receiver = cluster.node('receiver')

@@ -1,4 +1,4 @@
-import type { MessageStore } from '@nodosum/kernel'
+import { type DatabaseClient, isNodosumError, type MessageStore } from '@nodosum/kernel'
 
 /** A store under test. */
 export interface StoreHarness {
@@ -7,6 +7,12 @@ export interface StoreHarness {
    * it, must return the same data.
    */
   open(): Promise<MessageStore>
+  /** A new file to which the store may write a backup. Default: `backUp` is not tested. */
+  readonly backupPath?: string | undefined
+  /** Required for a shared store: runs `work` in a transaction of its database, and commits. */
+  readonly inTransaction?:
+    | ((work: (client: DatabaseClient) => Promise<void>) => Promise<unknown>)
+    | undefined
 }
 
 /** A conformance test for `MessageStore` that any test framework can run. */
@@ -32,7 +38,8 @@ export function test(
         return store
       }
       try {
-        await check({ open })
+        const inTransaction = harness.inTransaction?.bind(harness)
+        await check({ open, inTransaction, backupPath: harness.backupPath })
       } finally {
         for (const store of opened) await store.close()
       }
@@ -44,4 +51,12 @@ export function test(
 export function expectEqual(what: string, actual: unknown, expected: unknown): void {
   const [got, wanted] = [JSON.stringify(actual), JSON.stringify(expected)]
   if (got !== wanted) throw new Error(`${what}: expected ${wanted}, got ${got}`)
+}
+
+/** Resolves with the code of the call's error, or with `none`. */
+export async function codeOf(call: () => Promise<unknown>): Promise<string> {
+  return await Promise.try(call).then(
+    () => 'none',
+    (error: unknown) => (isNodosumError(error) ? error.code : String(error)),
+  )
 }

@@ -1,6 +1,6 @@
 import type { DeadLetterFilter, MessageStore } from '@nodosum/kernel'
 import { expectEqual, type StoreConformanceTest, test } from './conformance-test.ts'
-import { message, text } from './messages.ts'
+import { claimDue, claimIds, firstPage, idsOf, job, message, text } from './messages.ts'
 
 const failures = [{ atMs: 30, code: 'ERR_NODOSUM_REMOTE_ERROR', message: 'no such product' }]
 
@@ -25,7 +25,7 @@ export const deadLetterTests: readonly StoreConformanceTest[] = [
     await first.close()
     const store = await open()
     const wanted = { nowMs: 90_000, untilMs: 99_999, limit: 9, bytesMax: 9 }
-    expectEqual('due', await store.due(wanted), [])
+    expectEqual('due', await claimDue(store, wanted), [])
     const [letter] = await store.deadLetters({}, { after: 0, limit: 10 })
     const { id, reason, diedMs, failures: kept, payloadBytes } = letter ?? {}
     const expected = ['a', 'ERR_NODOSUM_REMOTE_ERROR', 40, failures, 12]
@@ -58,7 +58,7 @@ export const deadLetterTests: readonly StoreConformanceTest[] = [
     expectEqual('revived', await store.revive(position, 50, 200_000), true)
     expectEqual('only once', await store.revive(position, 50, 200_000), false)
     const wanted = { nowMs: 60, untilMs: 99_999, limit: 9, bytesMax: 9 }
-    const [found] = await store.due(wanted)
+    const [found] = await claimDue(store, wanted)
     expectEqual(
       'requeued message',
       [found?.id, found?.attempts, found?.expiresMs],
@@ -81,5 +81,65 @@ export const deadLetterTests: readonly StoreConformanceTest[] = [
     await store.close()
     const { figures } = await open()
     expectEqual('after', [figures.pending, figures.dead], [1, 0])
+  }),
+
+  test('requeues a dead letter in the given queue, with a new envelope', async ({ open }) => {
+    const store = await open()
+    const position = await addDeadLetter(store, 'a', 40)
+    const change = { id: 'a', position, envelope: '{"to":"b"}', priority: 0 }
+    expectEqual('as a pending job', await store.rewrite({ ...change, isDead: false }), false)
+    expectEqual('rewritten', await store.rewrite({ ...change, isDead: true }), true)
+    await store.revive(position, 50, 200_000, 'a', { route: 'eu', priority: 3 })
+    const { ready } = await store.queues.poll(60)
+    expectEqual(
+      'queue',
+      ready.map(({ route, priority }) => [route, priority]),
+      [['eu', 3]],
+    )
+    expectEqual(
+      'envelope',
+      (await store.jobs({ nowMs: 60 }, firstPage))[0]?.envelope,
+      change.envelope,
+    )
+  }),
+
+  test('replaces the envelope of a job that dies, or discards the job', async ({ open }) => {
+    const store = await open()
+    const [kept, gone] = [await store.append(job('kept')), await store.append(job('gone'))]
+    await claimIds(store)
+    const death = { kind: 'dead', diedMs: 40, reason: 'ERR_NODOSUM_EXPIRED', failures } as const
+    const claim = { id: 'kept', attempts: 1, untilMs: 9_000 }
+    await store.settle(kept, { ...death, claim, envelope: '{"to":"b"}' })
+    expectEqual('discarded', await store.settle(gone, { ...death, isDiscarded: true }), true)
+    const letters = await store.deadLetters({}, firstPage)
+    expectEqual(
+      'left',
+      letters.map(({ id, envelope }) => [id, envelope]),
+      [['kept', '{"to":"b"}']],
+    )
+    expectEqual('figures', [store.figures.pending, store.figures.dead], [0, 1])
+  }),
+
+  test('trims the oldest dead letters', async ({ open }) => {
+    const store = await open()
+    await store.append(message('alive'))
+    for (const id of ['a', 'b', 'c', 'd', 'e']) await addDeadLetter(store, id, id.charCodeAt(0))
+    const trim = (): Promise<number> => store.trimDeadLetters(2, 2)
+    expectEqual('deleted', [await trim(), await trim(), await trim()], [2, 1, 0])
+    expectEqual('left', idsOf(await store.deadLetters({}, firstPage)), 'd,e')
+    expectEqual('figures', [store.figures.pending, store.figures.dead], [1, 2])
+  }),
+
+  test('lists the newest dead letters first', async ({ open }) => {
+    const store = await open()
+    await addDeadLetter(store, 'last', 90)
+    await addDeadLetter(store, 'a', 40)
+    const position = await addDeadLetter(store, 'b', 40)
+    const top = { diedMs: Number.MAX_SAFE_INTEGER, position: Number.MAX_SAFE_INTEGER }
+    const ids = async (before: typeof top, application?: string): Promise<string> =>
+      idsOf(await store.newest.deadLetters({ application, hint: {} }, { before, limit: 2 }))
+    expectEqual('first page', await ids(top), 'last,b')
+    expectEqual('second page', await ids({ diedMs: 40, position }, 'shop'), 'a')
+    expectEqual('of another application', await ids(top, 'mail'), '')
   }),
 ]

@@ -1,9 +1,11 @@
 /** The conformance suite for `MessageStore`, independent of any test framework. */
-import { isNodosumError, type MessageStore } from '@nodosum/kernel'
-import { expectEqual, type StoreConformanceTest, test } from './conformance-test.ts'
+import { missingMembers } from '@nodosum/kernel/internal'
+import { codeOf, expectEqual, type StoreConformanceTest, test } from './conformance-test.ts'
 import { deadLetterTests } from './dead-letter-tests.ts'
-import { message, text } from './messages.ts'
+import { claimDue, claimIds, idsOf, job, message, text } from './messages.ts'
 import { queueTests } from './queue-tests.ts'
+import { recordTests } from './record-tests.ts'
+import { sharedTests } from './shared-tests.ts'
 
 export type { StoreConformanceTest, StoreHarness } from './conformance-test.ts'
 
@@ -11,12 +13,20 @@ const noLimits = { limit: 100, bytesMax: 1_000_000 }
 
 /** Conformance tests for appending, claiming and settling. */
 const deliveryTests: readonly StoreConformanceTest[] = [
+  test('has every member of a store', async ({ open }) => {
+    const store = await open()
+    expectEqual('missing members', missingMembers(store), [])
+    store.countTables({
+      add: (kind, { size, max }) => expectEqual(`${kind} is within its limit`, size <= max, true),
+    })
+  }),
+
   test('preserves every field and byte of a message across a restart', async ({ open }) => {
     const first = await open()
     const kept = { ...message('a'), payload: Uint8Array.from({ length: 256 }, (_, byte) => byte) }
     const position = await first.append(kept)
     await first.close()
-    const [found] = await (await open()).due({ nowMs: 1_000, untilMs: 2_000, ...noLimits })
+    const [found] = await claimDue(await open(), { nowMs: 1_000, untilMs: 2_000, ...noLimits })
     const { payload, ...rest } = found ?? message('none')
     const { payload: sent, ...others } = kept
     expectEqual('the payload', [...payload], [...sent])
@@ -30,7 +40,7 @@ const deliveryTests: readonly StoreConformanceTest[] = [
     const appended = store.append({ ...message('a'), payload })
     payload.fill(0)
     await appended
-    const [found] = await store.due({ nowMs: 1_000, untilMs: 2_000, ...noLimits })
+    const [found] = await claimDue(store, { nowMs: 1_000, untilMs: 2_000, ...noLimits })
     expectEqual('the payload', text(found?.payload), 'before')
   }),
 
@@ -40,7 +50,12 @@ const deliveryTests: readonly StoreConformanceTest[] = [
       await store.append({ ...message(`due ${dueMs}`), dueMs })
     }
     const ids = async (nowMs: number): Promise<string[]> => {
-      const found = await store.due({ nowMs, untilMs: nowMs + 1_000, limit: 2, bytesMax: 1_000 })
+      const found = await claimDue(store, {
+        nowMs,
+        untilMs: nowMs + 1_000,
+        limit: 2,
+        bytesMax: 1_000,
+      })
       return found.map(({ id }) => id).sort()
     }
     expectEqual('before the first', await ids(99), [])
@@ -60,7 +75,7 @@ const deliveryTests: readonly StoreConformanceTest[] = [
     }
     const sizes: number[] = []
     for (const bytesMax of [10, 2_500]) {
-      const found = await store.due({ nowMs: 1_000, untilMs: 2_000, limit: 10, bytesMax })
+      const found = await claimDue(store, { nowMs: 1_000, untilMs: 2_000, limit: 10, bytesMax })
       sizes.push(found.length)
     }
     expectEqual('messages', sizes, [1, 2])
@@ -71,7 +86,7 @@ const deliveryTests: readonly StoreConformanceTest[] = [
     await store.append({ ...message('a'), attempts: 1, dueMs: 500 })
     const seen: number[] = []
     for (const nowMs of [1_000, 2_000, 3_000]) {
-      const [found] = await store.due({ nowMs, untilMs: nowMs + 500, ...noLimits })
+      const [found] = await claimDue(store, { nowMs, untilMs: nowMs + 500, ...noLimits })
       seen.push(found?.attempts ?? 0)
     }
     expectEqual('attempts', seen, [2, 3, 4])
@@ -84,7 +99,7 @@ const deliveryTests: readonly StoreConformanceTest[] = [
     expectEqual('again', await store.settle(position, { kind: 'delivered' }), false)
     await store.close()
     const again = await open()
-    expectEqual('left', await again.due({ nowMs: 9_000, untilMs: 9_999, ...noLimits }), [])
+    expectEqual('left', await claimDue(again, { nowMs: 9_000, untilMs: 9_999, ...noLimits }), [])
   }),
 
   test('reschedules a message with the given attempts and failures', async ({ open }) => {
@@ -92,8 +107,8 @@ const deliveryTests: readonly StoreConformanceTest[] = [
     const position = await store.append(message('a'))
     const failures = [{ atMs: 7, code: 'ERR_NODOSUM_NO_TARGET', message: 'nobody "there"' }]
     await store.settle(position, { kind: 'postponed', dueMs: 5_000, attempts: 3, failures })
-    expectEqual('early', await store.due({ nowMs: 4_999, untilMs: 9_999, ...noLimits }), [])
-    const [found] = await store.due({ nowMs: 5_000, untilMs: 9_999, ...noLimits })
+    expectEqual('early', await claimDue(store, { nowMs: 4_999, untilMs: 9_999, ...noLimits }), [])
+    const [found] = await claimDue(store, { nowMs: 5_000, untilMs: 9_999, ...noLimits })
     expectEqual('then', [found?.attempts, found?.failures], [4, failures])
   }),
 
@@ -105,13 +120,64 @@ const deliveryTests: readonly StoreConformanceTest[] = [
     expectEqual('pending', store.figures.pending, ids.length)
   }),
 
+  test('ends the claims of the previous process, if it is local', async ({ open }) => {
+    const first = await open()
+    if (first.shared !== null) return
+    await first.append(job('running'))
+    await claimIds(first, { untilMs: Number.MAX_SAFE_INTEGER })
+    await first.append({ ...job('delayed'), dueMs: 90_000 })
+    await first.close()
+    const store = await open()
+    expectEqual(
+      'queues',
+      (await store.queues.poll(100)).ready.map(({ route }) => route),
+      ['lost'],
+    )
+    expectEqual('lost', await claimIds(store, { route: 'lost', isAttempt: false }), 'running:1')
+  }),
+
+  test('claims all jobs that are not running for a handoff, if it is local', async ({ open }) => {
+    const store = await open()
+    const terms = { nowMs: 100, untilMs: Number.MAX_SAFE_INTEGER, ...noLimits }
+    if (store.shared !== null) {
+      const code = await codeOf(() => store.claimForHandoff(terms))
+      return expectEqual('a shared store', code, 'ERR_NODOSUM_CONFIG_INVALID')
+    }
+    await store.append(job('running'))
+    await claimIds(store, terms)
+    await store.append({ ...job('mail'), application: 'mail' })
+    await store.append({ ...job('delayed'), dueMs: 90_000 })
+    await store.queues.markWoken('delayed')
+    const one = await store.claimForHandoff({ ...terms, limit: 1 })
+    const moving = [...one, ...(await store.claimForHandoff(terms))]
+    expectEqual('limit', one.length, 1)
+    expectEqual(
+      'jobs',
+      moving
+        .map((row) => [row.id, row.application, row.attempts, row.runAtMs, row.isWoken === true])
+        .sort((one, other) => String(one).localeCompare(String(other))),
+      [
+        ['delayed', 'shop', 1, 90_000, true],
+        ['mail', 'mail', 1, null, false],
+      ],
+    )
+    expectEqual('none twice', idsOf(await store.claimForHandoff(terms)), '')
+  }),
+
+  test('writes a backup, or says that it cannot', async ({ open, backupPath }) => {
+    if (backupPath === undefined) return
+    const store = await open()
+    const code = await codeOf(() => store.backUp(backupPath))
+    if (code !== 'none') expectEqual('the error', code, 'ERR_NODOSUM_CONFIG_INVALID')
+  }),
+
   test('finishes pending writes on close and rejects later ones', async ({ open }) => {
     const store = await open()
     const appended = store.append(message('a'))
     const closing = store.close()
     await appended
     await closing
-    expectEqual('after', await codeOf(store.append(message('b'))), 'ERR_NODOSUM_SHUT_DOWN')
+    expectEqual('after', await codeOf(() => store.append(message('b'))), 'ERR_NODOSUM_SHUT_DOWN')
     const again = await open()
     expectEqual('kept', again.figures.pending, 1)
   }),
@@ -138,6 +204,18 @@ const keyTests: readonly StoreConformanceTest[] = [
     expectEqual('the new fingerprint', await again.fingerprintOf('shop', 'a', 1_100), 'jam')
   }),
 
+  test('forgets no idempotency key that is newer than it is told', async ({ open }) => {
+    const store = await open()
+    // A store may also have a retention of its own, by its own clock.
+    const nowMs = Date.now()
+    await store.recordKey(
+      { application: 'shop', key: 'a', fingerprint: 'tea' },
+      { nowMs, sinceMs: 0 },
+    )
+    await store.forgetKeys(nowMs - 1)
+    expectEqual('fingerprint', await store.fingerprintOf('shop', 'a', 0), 'tea')
+  }),
+
   test('records an idempotency key once under concurrent calls', async ({ open }) => {
     const store = await open()
     const uses = Array.from({ length: 20 }, (_, index) => `use ${index}`)
@@ -154,21 +232,18 @@ const keyTests: readonly StoreConformanceTest[] = [
   }),
 ]
 
-/** The conformance tests for `MessageStore`. Run all of them against a custom store. */
+/** The conformance tests for `MessageStore`. Run all of them against a custom store. Each passes for the kind of store that it is not about. */
 export const storeConformanceTests: readonly StoreConformanceTest[] = [
   ...deliveryTests,
   ...keyTests,
   ...deadLetterTests,
   ...queueTests,
+  ...recordTests,
+  ...sharedTests,
 ]
 
-async function codeOf(work: ReturnType<MessageStore['append']>): Promise<string> {
-  return await work.then(
-    () => 'none',
-    (error: unknown) => (isNodosumError(error) ? error.code : String(error)),
-  )
-}
-
 function sorted(fields: object): [string, unknown][] {
-  return Object.entries(fields).sort(([one], [other]) => (one < other ? -1 : 1))
+  return Object.entries(fields)
+    .filter(([, value]) => value !== undefined)
+    .sort(([one], [other]) => (one < other ? -1 : 1))
 }

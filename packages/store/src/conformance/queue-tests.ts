@@ -1,52 +1,25 @@
-import type { JobQueues, MessageStore, MessageToStore, StoredMessage } from '@nodosum/kernel'
-import type { Placement } from '@nodosum/kernel/internal'
-import { expectEqual, type StoreConformanceTest, test } from './conformance-test.ts'
-import { message } from './messages.ts'
+import type { JobQueues, JobState, MessageStore } from '@nodosum/kernel'
+import { codeOf, expectEqual, type StoreConformanceTest, test } from './conformance-test.ts'
+import { claim, claimIds, firstPage, idsOf, job, leaseEndMs, message, waiting } from './messages.ts'
 
-const waiting: Placement = { route: '', priority: 0, isRunning: false }
-const leaseEndMs = 5_000
+const retry = { kind: 'postponed', attempts: 1, failures: [], placement: waiting } as const
 
-/** Defines a test that passes for a store without `queues`. */
 function queueTest(
   name: string,
   check: (store: MessageStore, queues: JobQueues) => Promise<void>,
 ): StoreConformanceTest {
   return test(name, async ({ open }) => {
     const store = await open()
-    if (store.queues !== undefined) await check(store, store.queues)
+    await check(store, store.queues)
   })
 }
 
-/** Creates a job that is ready to be claimed. */
-function job(id: string, placement: Partial<Placement> = {}): MessageToStore {
-  return { ...message(id), dueMs: 0, placement: { ...waiting, ...placement } }
-}
-
-type ClaimTerms = Partial<Parameters<MessageStore['due']>[0]> & { readonly route?: string }
-
-function claim(
-  store: MessageStore,
-  { route = '', ...terms }: ClaimTerms = {},
-): Promise<readonly StoredMessage[]> {
-  const queue = { application: 'shop', route }
-  return store.due({ nowMs: 100, untilMs: leaseEndMs, limit: 10, bytesMax: 1_000, queue, ...terms })
-}
-
-/** Claims jobs and returns `id:attempts` of each, sorted because a claim has no order. */
-async function claimIds(store: MessageStore, terms?: ClaimTerms): Promise<string> {
-  return (await claim(store, terms))
-    .map(({ id, attempts }) => `${id}:${attempts}`)
-    .sort()
-    .join()
-}
-
-/** Conformance tests for the optional `queues` and `jobs`. */
+/** Conformance tests for `queues`, and for the lists of pending jobs. */
 export const queueTests: readonly StoreConformanceTest[] = [
   queueTest('appends several jobs at once, in their order', async (store) => {
     const payloads = [Uint8Array.of(0, 255), new Uint8Array(0), Uint8Array.of(7)]
     const jobs = payloads.map((payload, index) => ({ ...job(`job ${index}`), payload }))
-    const positions = await store.appendAll?.(jobs)
-    if (positions === undefined) return
+    const positions = await store.appendAll(jobs)
     const claimed = await claim(store)
     expectEqual(
       'jobs',
@@ -54,6 +27,23 @@ export const queueTests: readonly StoreConformanceTest[] = [
       jobs.map(({ id, payload }, index) => `${positions[index]} ${id} ${payload.join()}`),
     )
   }),
+
+  queueTest('appends all jobs or none', async (store) => {
+    const broken = Object.defineProperty(job('broken'), 'payload', {
+      get: () => {
+        throw new Error('unreadable')
+      },
+    })
+    const code = await codeOf(() => store.appendAll([job('first'), broken, job('last')]))
+    expectEqual('rejected', code !== 'none', true)
+    const list = (): ReturnType<MessageStore['jobs']> => store.jobs({ nowMs: 100 }, firstPage)
+    expectEqual('after a failure', [idsOf(await list()), store.figures.pending], ['', 0])
+    const appending = store.appendAll(Array.from({ length: 50 }, (_, index) => job(`${index}`)))
+    for (let read = 0; read < 10; read++)
+      expectEqual('seen during the call, modulo all', (await list()).length % 50, 0)
+    await appending
+  }),
+
   queueTest('claims from one queue, by priority and then by age', async (store, queues) => {
     const mail = await store.append({ ...job('mail'), application: 'mail' })
     const routed = await store.append(job('routed', { route: 'eu' }))
@@ -115,8 +105,8 @@ export const queueTests: readonly StoreConformanceTest[] = [
     await store.append({ ...job('retrying'), dueMs: 500, attempts: 1 })
     const death = { kind: 'dead', diedMs: 50, reason: 'ERR_NODOSUM_EXPIRED', failures: [] } as const
     await store.settle(await store.append(job('dead')), death)
-    const list = async (filter: object, after = 0, limit = 10): Promise<string | undefined> =>
-      (await store.jobs?.({ nowMs: 100, ...filter }, { after, limit }))?.map(({ id }) => id).join()
+    const list = async (filter: object, after = 0, limit = 10): Promise<string> =>
+      (await store.jobs({ nowMs: 100, ...filter }, { after, limit })).map(({ id }) => id).join()
     const [counts] = await queues.count(100)
     for (const state of ['running', 'waiting', 'delayed', 'retrying'] as const) {
       expectEqual(state, [counts?.[state], await list({ state })], [1, state])
@@ -125,7 +115,7 @@ export const queueTests: readonly StoreConformanceTest[] = [
     expectEqual('dead, oldest due', [counts?.dead, counts?.oldestDueMs], [1, 10])
     expectEqual('page', await list({}, first, 2), 'waiting,delayed')
     const wanted = { nowMs: 100, id: 'running', withPayload: true }
-    const [read] = (await store.jobs?.(wanted, { after: 0, limit: 1 })) ?? []
+    const [read] = await store.jobs(wanted, { after: 0, limit: 1 })
     expectEqual('payload', [...(read?.payload ?? [])], [...job('running').payload])
     expectEqual('of another application', await list({ application: 'mail' }), '')
     for (const id of ['running', 'dead', 'unknown']) {
@@ -138,52 +128,119 @@ export const queueTests: readonly StoreConformanceTest[] = [
     expectEqual('cancelled', await queues.cancel('waiting'), true)
     expectEqual('left', await list({}), 'running,delayed,retrying')
     expectEqual('rescheduled', await queues.reschedule('delayed', 900), true)
-    const [moved] =
-      (await store.jobs?.({ nowMs: 100, id: 'delayed' }, { after: 0, limit: 1 })) ?? []
+    const [moved] = await store.jobs({ nowMs: 100, id: 'delayed' }, { after: 0, limit: 1 })
     expectEqual('due time, expiry', [moved?.runAtMs, moved?.expiresMs], [900, 100_400])
   }),
 
+  queueTest('keeps the failures of a job that was handed off', async (store) => {
+    const failures = [{ atMs: 7, code: 'ERR_NODOSUM_DELIVERY_UNKNOWN', message: 'lost' }]
+    await store.append({ ...job('a'), failures })
+    const [found] = await claim(store)
+    expectEqual(
+      'codes',
+      found?.failures.map(({ code }) => code),
+      [failures[0]?.code],
+    )
+  }),
+
+  queueTest('applies the terms of a retry', async (store, queues) => {
+    await store.append(job('retried'))
+    const [{ position } = { position: 0 }] = await claim(store)
+    await store.append(job('next'))
+    const terms = { dueMs: 500, deferredMs: 300, goesBehind: true, envelope: '{"to":"b"}' }
+    const held = { id: 'retried', attempts: 1, untilMs: leaseEndMs }
+    await store.settle(position, { ...retry, ...terms, claim: held })
+    await queues.poll(500)
+    expectEqual('first', await claimIds(store, { nowMs: 500, limit: 1 }), 'next:1')
+    const [found] = await claim(store, { nowMs: 500 })
+    const seen = [found?.envelope, found?.expiresMs, found?.runAtMs]
+    expectEqual('envelope, expiry, due time', seen, [terms.envelope, 100_300, 500])
+  }),
+
   queueTest(
-    'claims the jobs of an ordering key one at a time, if supported',
+    'ends the postponement of a job that was woken during its attempt',
     async (store, queues) => {
-      if (!queues.supportsOrdering) return
-      const append = (id: string): Promise<number> => store.append(job(id, { orderingKey: 'cart' }))
-      const [a, b] = [await append('a'), await append('b'), await append('c'), await append('d')]
-      await store.append(job('other', { orderingKey: 'account' }))
-      expectEqual('the first of each key', await claimIds(store), 'a:1,other:1')
-      await store.settle(a, { kind: 'postponed', dueMs: 500, attempts: 1, failures: [] })
-      expectEqual('during a backoff', await claimIds(store), '')
-      await queues.poll(500)
-      const later = { nowMs: 500 }
-      expectEqual('the retry', await claimIds(store, later), 'a:2')
-      await store.settle(a, { kind: 'delivered' })
-      expectEqual('after an ack', await claimIds(store, later), 'b:1')
-      await store.settle(b, {
-        kind: 'dead',
-        diedMs: 500,
-        reason: 'ERR_NODOSUM_EXPIRED',
-        failures: [],
-      })
-      await queues.cancel('c')
-      expectEqual('after a dead letter and a cancellation', await claimIds(store, later), 'd:1')
+      const position = await store.append(job('a'))
+      const postpone = async (attempts: number): Promise<unknown[]> => {
+        const claim = { id: 'a', attempts, untilMs: leaseEndMs }
+        const terms = { attempts, claim, dueMs: 9_000, deferredMs: 50, wokenMs: 200 }
+        await store.settle(position, { ...retry, ...terms })
+        const [found] = await store.jobs({ nowMs: 100, id: 'a' }, firstPage)
+        return [found?.runAtMs, found?.expiresMs]
+      }
+      await claim(store)
+      await queues.markWoken('a')
+      const [marked] = await store.jobs({ nowMs: 100, id: 'a' }, firstPage)
+      if (store.shared === null) expectEqual('isWoken', marked?.isWoken, true)
+      expectEqual('woken', await postpone(1), [200, 100_000])
+      await queues.poll(200)
+      await claim(store, { nowMs: 200 })
+      expectEqual('the next attempt', await postpone(2), [9_000, 100_050])
     },
   ),
 
-  queueTest('renews only the claims that are still held, if supported', async (store, queues) => {
-    if (queues.renew === undefined) return
-    await store.append(job('held'))
-    const taken = await store.append(job('taken'))
-    const claims = await claim(store)
-    await store.settle(taken, {
-      kind: 'postponed',
-      dueMs: 0,
-      attempts: 1,
-      failures: [],
-      placement: waiting,
-    })
-    await claim(store)
-    expectEqual('taken by others', await queues.renew(claims, 2 * leaseEndMs, []), ['taken'])
-    await queues.poll(leaseEndMs)
-    expectEqual('lost', await claimIds(store, { route: 'lost', isAttempt: false }), 'taken:2')
+  queueTest(
+    'changes the priority and envelope of jobs that are not running',
+    async (store, queues) => {
+      const running = await store.append(job('running'))
+      await claim(store)
+      const position = await store.append(job('rewritten'))
+      await store.append(job('raised'))
+      await store.append(job('high', { priority: 9 }))
+      await queues.raisePriority('shop', ['running', 'raised', 'high'], 5)
+      await queues.raisePriority('mail', ['rewritten'], 7)
+      const ids = ['running', 'rewritten', 'raised', 'high', 'unknown']
+      expectEqual('priorities', await Promise.all(ids.map((id) => queues.priorityOf(id))), [
+        0,
+        0,
+        5,
+        9,
+        null,
+      ])
+      const change = { isDead: false, envelope: '{"to":"b"}', priority: 7 }
+      expectEqual(
+        'running',
+        await store.rewrite({ ...change, id: 'running', position: running }),
+        false,
+      )
+      expectEqual('waiting', await store.rewrite({ ...change, id: 'rewritten', position }), true)
+      expectEqual('first', await claimIds(store, { limit: 1 }), 'high:1')
+      const [found] = await claim(store, { limit: 1 })
+      expectEqual('second', [found?.id, found?.envelope], ['rewritten', change.envelope])
+    },
+  ),
+
+  queueTest('lists the newest jobs first', async (store) => {
+    await store.append(job('a'))
+    await store.append({ ...job('mail'), application: 'mail' })
+    const position = await store.append(job('b'))
+    await store.append({ ...job('delayed'), dueMs: 500 })
+    const list = async (
+      states: readonly Exclude<JobState, 'dead'>[],
+      application?: string,
+      before = Number.MAX_SAFE_INTEGER,
+    ): Promise<unknown[]> => {
+      const filter = { nowMs: 100, application, states, payloadBytesMax: undefined, hint: {} }
+      const { rows, hasMore } = await store.newest.jobs(filter, { before, limit: 2, scanMax: 2 })
+      return [idsOf(rows), hasMore]
+    }
+    expectEqual('all', await list(['waiting', 'delayed']), ['delayed,b', true])
+    expectEqual('by state', await list(['waiting']), ['b,mail', true])
+    expectEqual('second page', await list(['waiting'], 'shop', position), ['a', false])
+  }),
+
+  queueTest('tallies the jobs of a group, or leaves that to its caller', async (store) => {
+    const envelope = '{"group":"acme"}'
+    for (const id of ['a', 'b']) await store.append({ ...job(id), envelope })
+    await store.append(job('other'))
+    const filter = { nowMs: 100, group: 'acme', application: undefined, state: undefined }
+    const tallies = await store.tallyGroup(filter, firstPage)
+    if (tallies === null) return
+    const own = tallies.filter((one) => one.envelope === envelope)
+    expectEqual(
+      'tallies',
+      own.map(({ state, ids }) => [state, ids.toSorted()]),
+      [['waiting', ['a', 'b']]],
+    )
   }),
 ]

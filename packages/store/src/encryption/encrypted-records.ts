@@ -1,12 +1,14 @@
 /** Encrypts results, progress, steps and the payloads of stored schedules. */
-import type { DeadLetter, MessageToStore, StoredJob } from '@nodosum/kernel'
 import type {
+  DeadLetter,
   JobRecord,
   JobRecords,
   KeptLists,
+  MessageToStore,
   ScheduleRow,
   SharedJobs,
-} from '@nodosum/kernel/internal'
+  StoredJob,
+} from '@nodosum/kernel'
 import type { Binding } from './sealed-text.ts'
 
 /** Without keys, each function returns plaintext unchanged. */
@@ -43,7 +45,6 @@ function encryptedLists(lists: KeptLists, cipher: Cipher): KeptLists {
   return {
     names: (prefix) => lists.names(prefix),
     entries: (...range) => lists.entries(...range),
-    count: (...query) => lists.count(...query),
     read: async (...query) => await Promise.all((await lists.read(...query)).map(opened)),
     unlisted: async (...page) => await Promise.all((await lists.unlisted(...page)).map(opened)),
     hasOtherClusters: () => lists.hasOtherClusters(),
@@ -62,6 +63,10 @@ export function encryptedSharedJobs(shared: SharedJobs, cipher: Cipher): SharedJ
     value: await cipher.open(row.value, ['schedule', row.key]),
   })
   return {
+    id: shared.id,
+    leaseMs: shared.leaseMs,
+    queues: shared.queues,
+    transactions: shared.transactions,
     appendUnique: async (job, ...terms) => {
       // An await would cost a call in a transaction one more statement.
       const ready = cipher.sealJob(job)

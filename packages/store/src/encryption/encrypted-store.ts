@@ -1,31 +1,35 @@
 import {
+  type ClaimTerms,
   type DeadLetter,
+  type DeadLetterFilter,
   type FailedDelivery,
+  type GroupTally,
   type HandledKey,
   type JobQueues,
+  type JobRecords,
   type KeyProvider,
   type MessageStore,
   type MessageToStore,
+  type NewestRows,
   NodosumError,
   parseNodeId,
   type Settlement,
+  type SharedJobs,
   type SqlClient,
   type StoredJob,
   type StoredMessage,
   type StoreStats,
+  type StoreTables,
 } from '@nodosum/kernel'
 import {
+  acceptStore,
   BoundedMap,
-  type GroupTally,
   JobOffers,
-  type JobRecords,
-  type NewestRows,
   packFailure,
-  type SharedJobs,
-  type TableSizes,
   unpackFailure,
 } from '@nodosum/kernel/internal'
 import type { FailedSettlement } from '../failure-history.ts'
+import { maxDateMs } from '../job-state.ts'
 import { storeOptions } from '../options.ts'
 import { type Cipher, encryptedRecords, encryptedSharedJobs } from './encrypted-records.ts'
 import { letterLookups } from './letter-lookups.ts'
@@ -54,22 +58,7 @@ const missingKeyReportMs = 30_000
 /** Size of the dead-letter cache, which saves a lookup when a payload is read. */
 const cachedDeadLettersMax = 1_000
 
-/** The methods that need no key. A backup is encrypted like the store itself. */
-const unencrypted = [
-  'revive',
-  'purge',
-  'remove',
-  'backUp',
-  'maintain',
-  'reportMissingRecords',
-  'bindTransaction',
-  'firstTime',
-  'undoMockedRecord',
-  'prune',
-  'trimDeadLetters',
-] as const
-
-type Rewrite = Parameters<NonNullable<MessageStore['rewrite']>>[0]
+type Rewrite = Parameters<MessageStore['rewrite']>[0]
 
 /** The header of an encrypted text and its decryption key, or the reason why the key is unavailable. */
 interface KeyLookup {
@@ -87,6 +76,7 @@ interface KeyLookup {
  * @param keys if null, nothing is encrypted or decrypted, and encrypted messages stay pending
  * @param sender id of the writing node
  * @param timeoutMs limits each call to `keys`. Default: 10 s
+ * @throws `CONFIG_INVALID` if the store lacks a member
  */
 export function encryptedStore(
   store: MessageStore,
@@ -95,19 +85,15 @@ export function encryptedStore(
   timeoutMs: number = storeOptions.defaults().keyProviderTimeoutMs,
 ): MessageStore {
   const payloadKeys = keys === null ? null : new PayloadKeys(keys, timeoutMs)
-  return new EncryptedStore(store, payloadKeys, parseNodeId(sender, 'encryptedStore(…, sender)'))
+  const nodeId = parseNodeId(sender, 'encryptedStore(…, sender)')
+  return new EncryptedStore(acceptStore(store), payloadKeys, nodeId)
 }
 
 class EncryptedStore implements MessageStore {
-  declare readonly revive: MessageStore['revive']
-  declare readonly purge: MessageStore['purge']
-  declare readonly remove: MessageStore['remove']
-  declare readonly backUp: MessageStore['backUp']
-  readonly rewrite?: NonNullable<MessageStore['rewrite']>
-  readonly appendAll?: NonNullable<MessageStore['appendAll']>
-  readonly records: JobRecords | undefined
-  readonly shared: SharedJobs | undefined
-  readonly newest: NewestRows | undefined
+  readonly shared: SharedJobs | null
+  readonly queues: JobQueues
+  readonly records: JobRecords
+  readonly newest: NewestRows
   readonly #store: MessageStore
   readonly #letterAt: ReturnType<typeof letterLookups>
   readonly #keys: PayloadKeys | null
@@ -124,14 +110,7 @@ class EncryptedStore implements MessageStore {
     this.#store = store
     this.#keys = keys
     this.#sender = sender
-    for (const name of unencrypted) {
-      const forward = (...given: unknown[]): unknown =>
-        Reflect.apply(store[name] as () => unknown, store, given)
-      if (store[name] !== undefined) Object.assign(this, { [name]: forward })
-    }
     this.#letterAt = letterLookups(store)
-    if (store.rewrite !== undefined) this.rewrite = (job) => this.#rewrite(job)
-    if (store.appendAll !== undefined) this.appendAll = (...call) => this.#appendAll(...call)
     const cipher: Cipher = {
       seal: (text, binding) => this.#sealText(text, binding),
       open: (text, binding) => this.#openText(text, binding),
@@ -152,10 +131,11 @@ class EncryptedStore implements MessageStore {
         }
       },
     }
-    this.records = store.records && encryptedRecords(store.records, cipher)
+    this.queues = store.queues
+    this.records = encryptedRecords(store.records, cipher)
     this.shared = store.shared && encryptedSharedJobs(store.shared, cipher)
     const { newest } = store
-    this.newest = newest && {
+    this.newest = {
       jobs: async (...query) => {
         const { rows, hasMore } = await newest.jobs(...query)
         return { rows: await this.#decryptJobs(rows, false), hasMore }
@@ -164,33 +144,19 @@ class EncryptedStore implements MessageStore {
     }
   }
 
-  get leaseMs(): number | null {
-    return this.#store.leaseMs
-  }
-
-  get recordsObstacle(): string | undefined {
-    return this.#store.recordsObstacle
-  }
-
-  get queues(): JobQueues | undefined {
-    return this.#store.queues
-  }
-
-  async jobs(
-    ...[filter, page]: Parameters<NonNullable<MessageStore['jobs']>>
-  ): Promise<readonly StoredJob[]> {
+  async jobs(...[filter, page]: Parameters<MessageStore['jobs']>): Promise<readonly StoredJob[]> {
     // The index of groups cannot tell encrypted jobs apart, so those of applications and states do better.
     const hint = this.#keys && filter.hint ? { ...filter.hint, group: undefined } : filter.hint
-    const jobs = (await this.#store.jobs?.(hint ? { ...filter, hint } : filter, page)) ?? []
+    const jobs = await this.#store.jobs(hint ? { ...filter, hint } : filter, page)
     return await this.#decryptJobs(jobs, filter.withPayload === true)
   }
 
   async tallyGroup(
-    ...[filter, page]: Parameters<NonNullable<MessageStore['tallyGroup']>>
+    ...[filter, page]: Parameters<MessageStore['tallyGroup']>
   ): Promise<readonly GroupTally[] | null> {
     // Each encrypted envelope is different, and is bound to its row.
     if (this.#keys !== null) return null
-    const tallies = (await this.#store.tallyGroup?.(filter, page)) ?? null
+    const tallies = await this.#store.tallyGroup(filter, page)
     return tallies?.every(({ envelope }) => envelope.startsWith('{')) ? tallies : null
   }
 
@@ -218,8 +184,8 @@ class EncryptedStore implements MessageStore {
     }
   }
 
-  countTables(tables: TableSizes): void {
-    this.#store.countTables?.(tables)
+  countTables(tables: StoreTables): void {
+    this.#store.countTables(tables)
     this.#keys?.countTables(tables)
     this.#offers.countTables(tables)
     tables.add('missing_payload_keys', this.#missingKeys)
@@ -246,28 +212,42 @@ class EncryptedStore implements MessageStore {
   }
 
   /** It awaits no key that is ready, so that the messages reach a transaction before the caller's COMMIT. */
-  async #appendAll(
+  async appendAll(
     messages: readonly MessageToStore[],
     transaction?: SqlClient,
   ): Promise<readonly number[]> {
     const current = this.#keys?.current()
     const key = current instanceof Promise ? await current : current
     const sealed = key === undefined ? messages : messages.map((one) => this.#encrypt(one, key))
-    return await (this.#store as Required<MessageStore>).appendAll(sealed, transaction)
+    return await this.#store.appendAll(sealed, transaction)
   }
 
-  async due(wanted: Parameters<MessageStore['due']>[0]): Promise<readonly StoredMessage[]> {
+  due(wanted: Parameters<MessageStore['due']>[0]): Promise<readonly StoredMessage[]> {
+    return this.#claim(() => this.#store.due(wanted), wanted, wanted.nowMs)
+  }
+
+  /** A job whose key is missing is put beyond the reach of the handoff, until the store is next opened. */
+  claimForHandoff(wanted: ClaimTerms): Promise<readonly StoredMessage[]> {
+    return this.#claim(() => this.#store.claimForHandoff(wanted), wanted, maxDateMs)
+  }
+
+  /** @param dueByMs the latest due time that `claim` takes */
+  async #claim(
+    claim: () => Promise<readonly StoredMessage[]>,
+    wanted: ClaimTerms,
+    dueByMs: number,
+  ): Promise<readonly StoredMessage[]> {
     this.#lastClaimMs = wanted.nowMs
     for (const [message, settlement] of this.#unwrittenSettlements) {
       await this.#store.settle(message.position, settlement)
       this.#unwrittenSettlements.delete(message)
     }
     // In a shared store, further rounds would delay a backlog that other nodes can decrypt.
-    const roundsMax = wanted.queue !== undefined && this.leaseMs === null ? claimRoundsMax : 1
+    const roundsMax = this.shared === null ? claimRoundsMax : 1
     for (let round = 0; round < roundsMax; round++) {
-      const claimed = await this.#store.due(wanted)
+      const claimed = await claim()
       if (!claimed.some(needsOpening)) return claimed
-      const opened = await Promise.all(claimed.map((message) => this.#decrypt(message, wanted)))
+      const opened = await Promise.all(claimed.map((one) => this.#decrypt(one, wanted, dueByMs)))
       const readable = opened.filter((message) => message !== null)
       if (readable.length > 0 || this.#unwrittenSettlements.size > 0) return readable
     }
@@ -362,13 +342,34 @@ class EncryptedStore implements MessageStore {
     return known && (await this.#openText(known, ['key', application, key]))
   }
 
-  async forgetKeys(untilMs: number): Promise<void> {
-    await this.#store.forgetKeys?.(untilMs)
+  forgetKeys(untilMs: number): Promise<void> {
+    return this.#store.forgetKeys(untilMs)
   }
 
-  async #rewrite(job: Rewrite): Promise<boolean> {
+  revive(...letter: Parameters<MessageStore['revive']>): Promise<boolean> {
+    return this.#store.revive(...letter)
+  }
+
+  purge(filter: DeadLetterFilter): Promise<number> {
+    return this.#store.purge(filter)
+  }
+
+  remove(positions: readonly number[], ids?: readonly string[]): Promise<number> {
+    return this.#store.remove(positions, ids)
+  }
+
+  trimDeadLetters(keep: number, limit: number): Promise<number> {
+    return this.#store.trimDeadLetters(keep, limit)
+  }
+
+  /** A backup is encrypted like the store itself. */
+  backUp(path: string): Promise<void> {
+    return this.#store.backUp(path)
+  }
+
+  async rewrite(job: Rewrite): Promise<boolean> {
     const envelope = this.#keys === null ? job.envelope : await this.#resealed(job)
-    return envelope !== undefined && (await this.#store.rewrite?.({ ...job, envelope })) === true
+    return envelope !== undefined && (await this.#store.rewrite({ ...job, envelope }))
   }
 
   /** Keeps the key and the sender of the old envelope, because they also open the payload. Undefined if the job is gone. */
@@ -383,9 +384,8 @@ class EncryptedStore implements MessageStore {
     const stored = isDead
       ? await this.#letterAt(position)
       : (
-          await (store.shared?.find(id, 0) ??
-            store.jobs?.({ id, nowMs: 0 }, { after: 0, limit: 1 }))
-        )?.[0]
+          await (store.shared?.find(id, 0) ?? store.jobs({ id, nowMs: 0 }, { after: 0, limit: 1 }))
+        )[0]
     if (stored?.id !== id) return undefined
     const found = await this.#findKey(stored.envelope)
     if (found === null) return envelope
@@ -418,7 +418,8 @@ class EncryptedStore implements MessageStore {
   /** Decrypts a claimed message. Returns null if it was rescheduled or dead-lettered instead. */
   async #decrypt(
     message: StoredMessage,
-    { nowMs, queue, isAttempt = true }: Parameters<MessageStore['due']>[0],
+    { nowMs, isAttempt = true }: ClaimTerms & { readonly isAttempt?: boolean | undefined },
+    dueByMs: number,
   ): Promise<StoredMessage | null> {
     const failures = await this.#decryptFailures(message)
     const found = await this.#findKey(message.envelope)
@@ -428,9 +429,8 @@ class EncryptedStore implements MessageStore {
       this.#missingKeys.setNewest(origin.keyId, { reason: key, atMs: nowMs })
       // A missing key does not count as a delivery attempt.
       const attempts = message.attempts - Number(isAttempt)
-      const isShared = queue !== undefined && this.leaseMs !== null
-      const isOffered = isShared && this.#offers.offer(message.id, attempts, nowMs)
-      const dueMs = isOffered ? 0 : nowMs + missingKeyRetryMs
+      const isOffered = this.shared !== null && this.#offers.offer(message.id, attempts, nowMs)
+      const dueMs = isOffered ? 0 : dueByMs + missingKeyRetryMs
       const again = { dueMs, attempts, failures: message.failures }
       await this.#settleOrDefer(message, { kind: 'postponed', ...again })
       return null

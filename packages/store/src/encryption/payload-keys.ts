@@ -55,7 +55,7 @@ export class PayloadKeys {
     this.#provider = provider
   }
 
-  countTables(tables: TableSizes): void {
+  countTables(tables: Pick<TableSizes, 'add'>): void {
     tables.add('payload_keys', this.#secrets)
     tables.add('derived_payload_keys', this.#derived)
   }

@@ -1,4 +1,4 @@
-import type { JobRecord, KeptLists } from '@nodosum/kernel/internal'
+import type { JobRecord, KeptLists } from '@nodosum/kernel'
 import { inScope, listScope } from '../record-rows.ts'
 
 /** @param records by id and name */
@@ -14,11 +14,6 @@ export function memoryKeptLists(records: () => Map<string, JobRecord>): KeptList
         .filter(({ id, name }) => lists.includes(id) && name >= from && name < before)
         .sort((one, other) => (one.name < other.name ? 1 : -1))
         .slice(0, limit),
-    count: async (list, nowMs) => {
-      const kept = entries(list).filter(({ id, expiresMs }) => id === list && expiresMs > nowMs)
-      // A job that has finished again after a crash has two entries.
-      return new Set(kept.map(({ name }) => name.slice(name.indexOf('.')))).size
-    },
     read: async (ids, names) =>
       ids.flatMap((id) => names.flatMap((name) => records().get(`${id} ${name}`) ?? [])),
     // Each outcome is written together with its entries.

@@ -1,7 +1,13 @@
 /** The job queues of `memoryStore`. */
 
-import type { DeadLetter, JobQueues, StoredJob, StoredMessage } from '@nodosum/kernel'
-import type { JobRecord, Placement } from '@nodosum/kernel/internal'
+import type {
+  DeadLetter,
+  JobQueues,
+  JobRecord,
+  Placement,
+  StoredJob,
+  StoredMessage,
+} from '@nodosum/kernel'
 import { jobStateOf } from '../job-state.ts'
 import { wokenTurn } from '../woken-turn.ts'
 import { countKeptJobs } from './memory-kept-lists.ts'
@@ -12,7 +18,6 @@ export interface Row extends StoredMessage {
   readonly isClaimed: boolean
   /** Only in a shared store. */
   readonly attempt?: Pick<StoredJob, 'worker' | 'startedMs'> | undefined
-  readonly isWoken?: boolean | undefined
   /** It has failed, and is deleted when its replacement is due. */
   readonly givesWay?: boolean | undefined
   /** When a poll last found it held back by its group's limit. */
@@ -122,6 +127,7 @@ export function jobOf(row: Row, nowMs: number): StoredJob {
   return {
     ...{ position, id, application, envelope, acceptedMs, expiresMs, attempts, failures },
     ...(row.queue.isRunning && row.attempt),
+    ...(row.isWoken && { isWoken: true }),
     payloadBytes: row.payload.length,
     runAtMs: row.runAtMs ?? acceptedMs,
     state: row.death === null ? jobStateOf(row, row.queue, nowMs) : 'dead',
@@ -151,8 +157,6 @@ export function memoryQueues(
   const find = (id: string): Row | undefined =>
     pending().find((row) => row.id === id && !row.isClaimed && !row.queue.isRunning)
   const queues: JobQueues = {
-    sharedId: null,
-    supportsOrdering: true,
     poll: async (nowMs) => {
       let nextDueMs: number | null = null
       for (const row of pending()) {
@@ -221,7 +225,6 @@ export function memoryQueues(
       for (const row of pending())
         if (row.id === id) rows.set(row.position, { ...row, isWoken: true })
     },
-    isWoken: (id) => [...rows.values()].some((row) => row.isWoken && row.id === id),
     reschedule: async (id, dueMs) => {
       const row = find(id)
       if (row === undefined) return false

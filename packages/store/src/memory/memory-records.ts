@@ -1,14 +1,17 @@
 /** The job records of `memoryStore`, and what a shared one adds. */
 
-import type { JobQueues, MessageToStore, StoredJob } from '@nodosum/kernel'
 import type {
+  JobQueues,
   JobRecord,
   JobRecords,
+  MessageToStore,
   RunEnd,
   ScheduleRow,
   SharedJobs,
+  SharedQueues,
+  StoredJob,
   StoredRun,
-} from '@nodosum/kernel/internal'
+} from '@nodosum/kernel'
 import { withAttached } from '../record-rows.ts'
 import { memoryKeptLists } from './memory-kept-lists.ts'
 import { deadLetterOf, jobOf, type Row, rescheduled } from './memory-queues.ts'
@@ -60,7 +63,7 @@ export function memoryRecords(tables: () => MemoryTables): JobRecords {
 export function memorySharedJobs(
   tables: () => MemoryTables,
   append: (message: MessageToStore, position?: number) => void,
-): SharedJobs {
+): Omit<SharedJobs, 'id' | 'leaseMs' | 'queues' | 'transactions'> {
   const pending = (wanted: string): Row[] =>
     [...tables().messages.values()].filter(
       ({ id, death }) =>
@@ -235,35 +238,81 @@ export function memorySharedJobs(
   }
 }
 
-/** Adds leases, pauses and schedules to the queues of one process. */
-export function sharedQueues(
-  queues: JobQueues,
+/** Adds replacements, pauses and schedules to the poll of a local store. */
+export function sharedPoll(
+  { poll }: JobQueues,
   tables: () => MemoryTables,
   shared: SharedJobs,
-): JobQueues {
-  return {
-    ...queues,
-    sharedId: '00000000',
-    supportsGroupLimits: true,
-    poll: async (nowMs) => {
-      for (const { id, attempts, givesWay, death, queue } of tables().messages.values())
-        if (givesWay && death === null && !queue.isRunning)
-          await shared.giveWay(id, attempts, nowMs)
-      const { pauses, schedules } = tables()
-      const [next] = [...schedules.values()]
-        .filter(({ dueMs }) => dueMs > 0)
-        .sort((one, other) => one.dueMs - other.dueMs)
-      return { pauses: [...pauses], nextTickMs: next?.dueMs, ...(await queues.poll(nowMs)) }
-    },
-    renew: async (claims, dueMs, contested) =>
-      claims.flatMap(({ position, id, attempts }) => {
-        const row = tables().messages.get(position)
-        if (row?.id !== id && contested.includes(id)) return id
-        if (row?.death !== null || row.id !== id)
-          return tables().records.has(`${id} stopped`) ? id : []
-        if (!row.queue.isRunning || row.attempts !== attempts) return id
-        tables().messages.set(position, { ...row, dueMs })
-        return []
-      }),
+): JobQueues['poll'] {
+  return async (nowMs) => {
+    for (const { id, attempts, givesWay, death, queue } of tables().messages.values())
+      if (givesWay && death === null && !queue.isRunning) await shared.giveWay(id, attempts, nowMs)
+    const { pauses, schedules } = tables()
+    const [next] = [...schedules.values()]
+      .filter(({ dueMs }) => dueMs > 0)
+      .sort((one, other) => one.dueMs - other.dueMs)
+    return { pauses: [...pauses], nextTickMs: next?.dueMs, ...(await poll(nowMs)) }
+  }
+}
+
+/** One process's view of the queues of a shared store. Nothing is parked, vacuumed or late in memory. */
+export class MemorySharedQueues implements SharedQueues {
+  readonly scannedBytes = 0
+  readonly unclaimingIds: readonly string[] = []
+  readonly #tables: () => MemoryTables
+  readonly #runningMax = new Map<string, number>()
+  #onReady: Parameters<SharedQueues['watchKeys']>[0] | undefined
+
+  constructor(tables: () => MemoryTables) {
+    this.#tables = tables
+  }
+
+  async renew(...[claims, dueMs, contested]: Parameters<SharedQueues['renew']>): Promise<string[]> {
+    const { messages, records } = this.#tables()
+    return claims.flatMap(({ position, id, attempts }) => {
+      const row = messages.get(position)
+      if (row?.id !== id && contested.includes(id)) return id
+      if (row?.death !== null || row.id !== id) return records.has(`${id} stopped`) ? id : []
+      if (!row.queue.isRunning || row.attempts !== attempts) return id
+      messages.set(position, { ...row, dueMs })
+      return []
+    })
+  }
+
+  watchKeys(onReady: Parameters<SharedQueues['watchKeys']>[0]): void {
+    this.#onReady = onReady
+  }
+
+  /** Call when a job has completed. The next job of its key or group is most likely in the same queue. */
+  acked({ application, queue: { route, priority, orderingKey, groupLimit } }: Row): void {
+    if ((orderingKey ?? groupLimit) !== undefined) this.#onReady?.({ application, route, priority })
+  }
+
+  limitRunning(application: string, max: number): void {
+    this.#runningMax.set(application, max)
+  }
+
+  /** How many more jobs of the application may start. */
+  roomOf(application: string): number {
+    const max = this.#runningMax.get(application)
+    if (max === undefined) return Infinity
+    const running = [...this.#tables().messages.values()].filter(
+      (row) => row.application === application && row.death === null && row.queue.isRunning,
+    )
+    return Math.max(0, max - running.length)
+  }
+
+  maintain(): void {}
+
+  adoptCount(): void {}
+
+  async recoverKeys(): Promise<void> {}
+
+  async abandoned(): Promise<never[]> {
+    return []
+  }
+
+  async checkVacuum(): Promise<null> {
+    return null
   }
 }

@@ -1,56 +1,47 @@
 import {
+  type ClaimTerms,
   type DeadLetterFilter,
   type MessageStore,
   type MessageToStore,
   NodosumError,
   type Settlement,
+  type SharedJobs,
   type StoredMessage,
   type StoreSource,
 } from '@nodosum/kernel'
-import { delayOf, unrouted } from '../message-rows.ts'
+import { maxDateMs } from '../job-state.ts'
+import { delayOf, noHandoffError, unrouted } from '../message-rows.ts'
 import { deadLetterOf, jobOf, memoryQueues, placed, type Row, readyRows } from './memory-queues.ts'
 import {
+  MemorySharedQueues,
   type MemoryTables,
   memoryRecords,
   memorySharedJobs,
-  sharedQueues,
+  sharedPoll,
 } from './memory-records.ts'
 
-interface MemoryStoreOptions {
-  /**
-   * Accepts any object as a transaction, and never calls it. Writes take effect at once, and the record of
-   * `firstTime` is deleted if its handler throws. Default: false.
-   */
-  readonly mocksTransactions?: boolean | undefined
-}
-
 /**
- * An in-memory message store that implements the contract of `@nodosum/store`. Its data survives closing and
+ * A local store in memory. Its data survives closing and
  * reopening, so a test can simulate restarts.
  */
-export function memoryStore(options: MemoryStoreOptions = {}): StoreSource {
-  const open = memoryDatabase(null, options)
+export function memoryStore(): StoreSource {
+  const open = memoryDatabase(null)
   return { open: async () => open(() => false) }
 }
 
 /**
- * An in-memory store that several nodes share, as they would share PostgreSQL.
+ * An in-memory store that several nodes share, as they would share PostgreSQL. It accepts any object as a transaction,
+ * and never calls it. Writes take effect at once, and the record of `firstTime` is deleted if its handler throws.
  *
  * @param leaseMs how long the jobs of a killed node stay claimed
  * @returns a function that returns one node's source, whose calls fail once `isKilled` returns true
  */
-export function sharedMemoryStore(
-  leaseMs: number,
-  options: MemoryStoreOptions = {},
-): (isKilled: () => boolean) => StoreSource {
-  const open = memoryDatabase(leaseMs, options)
+export function sharedMemoryStore(leaseMs: number): (isKilled: () => boolean) => StoreSource {
+  const open = memoryDatabase(leaseMs)
   return (isKilled) => ({ open: async () => open(isKilled) })
 }
 
-function memoryDatabase(
-  leaseMs: number | null,
-  { mocksTransactions }: MemoryStoreOptions,
-): (isKilled: () => boolean) => MessageStore {
+function memoryDatabase(leaseMs: number | null): (isKilled: () => boolean) => MessageStore {
   const isShared = leaseMs !== null
   const messages = new Map<number, Row>()
   const all: MemoryTables = {
@@ -108,8 +99,9 @@ function memoryDatabase(
     }
     const drawTurn = (): number => ++last
     const queues = memoryQueues(messages, check, drawTurn, () => tables().records.values())
-    const shared = isShared ? memorySharedJobs(tables, append) : undefined
-    const transactions: Pick<MessageStore, 'firstTime' | 'undoMockedRecord'> = {
+    const sharedQueues = new MemorySharedQueues(tables)
+    const transactions: SharedJobs['transactions'] = {
+      bindTransaction: (client, call) => call(client),
       firstTime: async (_transaction, application, id) => {
         check()
         const isFirst = !handled.has(`${application} ${id}`)
@@ -123,75 +115,105 @@ function memoryDatabase(
       },
     }
 
+    const shared = isShared
+      ? {
+          id: '00000000',
+          leaseMs,
+          queues: sharedQueues,
+          transactions,
+          ...memorySharedJobs(tables, append),
+        }
+      : null
+    const claim = (
+      rows: readonly Row[],
+      { untilMs, limit, bytesMax }: ClaimTerms,
+      changes: (row: Row) => Partial<Row>,
+    ): StoredMessage[] => {
+      const claimed: StoredMessage[] = []
+      let bytes = 0
+      for (const row of rows.slice(0, limit)) {
+        bytes += row.payload.length
+        if (claimed.length > 0 && bytes > bytesMax) break
+        const next = { ...row, dueMs: untilMs, isClaimed: true, ...changes(row) }
+        messages.set(row.position, next)
+        claimed.push(claimedOf(next))
+      }
+      return claimed
+    }
+    const pending = (): Row[] =>
+      [...tables().messages.values()].filter(({ death }) => death === null)
+
     return {
-      ...(mocksTransactions && transactions),
-      leaseMs,
-      records: memoryRecords(tables),
       shared,
+      queues: shared ? { ...queues, poll: sharedPoll(queues, tables, shared) } : queues,
+      records: memoryRecords(tables),
+      newest: {
+        jobs: async ({ nowMs, application, states }, { before, limit }) => {
+          const rows = pending()
+            .filter((row) => row.position < before)
+            .filter((row) => row.application === (application ?? row.application))
+            .map((row) => jobOf(row, nowMs))
+            .filter(({ state }) => state !== 'dead' && states.includes(state))
+            .sort((one, other) => other.position - one.position)
+          return { rows: rows.slice(0, limit), hasMore: rows.length > limit }
+        },
+        deadLetters: async ({ application }, { before, limit }) => {
+          const compare = (one: typeof before, other: typeof before): number =>
+            other.diedMs - one.diedMs || other.position - one.position
+          return dead({ application })
+            .map(deadLetterOf)
+            .filter((letter) => compare(letter, before) > 0)
+            .sort(compare)
+            .slice(0, limit)
+        },
+      },
       get figures() {
         const all = [...messages.values()]
         const pending = all.filter(({ death }) => death === null).length
         const bytes = all.reduce((sum, { payload }) => sum + payload.length, 0)
         return { pending, dead: all.length - pending, bytes, bytesMax: Number.MAX_SAFE_INTEGER }
       },
-      queues: shared ? sharedQueues(queues, tables, shared) : queues,
+      countTables: () => undefined,
+      tallyGroup: async () => null,
       jobs: async ({ nowMs, id, application, state, withPayload }, { after, limit }) =>
-        [...tables().messages.values()]
-          .filter((row) => row.death === null && row.position > after && row.id === (id ?? row.id))
+        pending()
+          .filter((row) => row.position > after && row.id === (id ?? row.id))
           .map((row) => ({ ...jobOf(row, nowMs), ...(withPayload && { payload: row.payload }) }))
           .filter((job) => job.application === (application ?? job.application))
           .filter((job) => job.state === (state ?? job.state))
           .slice(0, limit),
       append: async (message) => append(message),
-      appendAll: async (all) => all.map((message) => append(message)),
-      due: async ({
-        nowMs,
-        untilMs,
-        limit,
-        bytesMax,
-        queue,
-        isAttempt = true,
-        priorityMin = -Infinity,
-        worker,
-      }) => {
+      // The copies come first, so that a message which cannot be read stores none.
+      appendAll: async (all) =>
+        all.map((one) => ({ ...one, payload: one.payload.slice() })).map((one) => append(one)),
+      due: async ({ queue, isAttempt = true, priorityMin = -Infinity, worker, ...terms }) => {
         check()
-        const claimed: StoredMessage[] = []
-        let bytes = 0
-        for (const row of queue === undefined ? messages.values() : readyRows(messages, drawTurn)) {
-          if (row.death !== null || row.dueMs > nowMs || row.queue.priority < priorityMin) continue
-          if (queue && (row.application !== queue.application || row.queue.route !== queue.route))
-            continue
-          bytes += row.payload.length
-          if (claimed.length === limit || (claimed.length > 0 && bytes > bytesMax)) break
-          const next = {
-            ...row,
-            dueMs: untilMs,
-            attempts: row.attempts + Number(isAttempt),
-            isClaimed: true,
-            isWoken: row.isWoken && !(isAttempt && queue),
-            ...(isShared && isAttempt && { attempt: { worker, startedMs: nowMs } }),
-          }
-          if (queue && isAttempt) next.queue = { ...row.queue, isRunning: true }
-          messages.set(row.position, next)
-          const {
-            death: _death,
-            queue: _queue,
-            isClaimed: _isClaimed,
-            attempt: _attempt,
-            isWoken: _isWoken,
-            groupTurn: _groupTurn,
-            blockedMs: _blockedMs,
-            ...message
-          } = next
-          const groupKey = row.queue.groupLimit?.key
-          claimed.push(groupKey === undefined ? message : { ...message, groupKey })
-        }
-        return claimed
+        const ready = readyRows(messages, drawTurn).filter(
+          (row) =>
+            row.application === queue.application &&
+            row.queue.route === queue.route &&
+            row.queue.priority >= priorityMin,
+        )
+        if (!isAttempt) return claim(ready, terms, () => ({}))
+        return claim(ready.slice(0, sharedQueues.roomOf(queue.application)), terms, (row) => ({
+          attempts: row.attempts + 1,
+          isWoken: undefined,
+          queue: { ...row.queue, isRunning: true },
+          ...(isShared && { attempt: { worker, startedMs: terms.nowMs } }),
+        }))
+      },
+      claimForHandoff: async (terms) => {
+        if (isShared) throw noHandoffError()
+        const unclaimed = pending().filter(({ dueMs }) => dueMs <= maxDateMs)
+        return claim(unclaimed, terms, (row) => ({ attempts: row.attempts + 1 }))
       },
       settle: async (position, settlement) =>
         !(isShared && isStale(messages.get(position), settlement)) &&
         change(position, false, (row) => {
-          if (settlement.kind === 'delivered') return null
+          if (settlement.kind === 'delivered') {
+            sharedQueues.acked(row)
+            return null
+          }
           const { failures, envelope = row.envelope } = settlement
           if (settlement.kind === 'dead') {
             if (settlement.isDiscarded) return null
@@ -226,14 +248,14 @@ function memoryDatabase(
         const row = tables().messages.get(position)
         return row === undefined || row.death === null ? null : row.payload
       },
-      revive: async (position, dueMs, expiresMs) =>
+      revive: async (position, dueMs, expiresMs, _id, queue) =>
         change(position, true, (row) => ({
           ...row,
           dueMs,
           expiresMs,
           attempts: 0,
           death: null,
-          ...placed(unrouted, unrouted, dueMs),
+          ...placed(unrouted, { ...unrouted, ...queue }, dueMs),
         })),
       rewrite: async ({ position, isDead, envelope, priority, groupLimit }) =>
         (isDead || !messages.get(position)?.queue.isRunning) &&
@@ -249,6 +271,14 @@ function memoryDatabase(
       },
       remove: async (positions) =>
         positions.filter((position) => change(position, true, () => null)).length,
+      trimDeadLetters: async (keep, limit) => {
+        const letters = dead({})
+        const gone = letters.slice(0, Math.min(limit, Math.max(0, letters.length - keep)))
+        for (const { position } of gone) messages.delete(position)
+        return gone.length
+      },
+      // The record of a transaction outlasts the window, and a test ends soon.
+      forgetKeys: async () => check(),
       fingerprintOf: async (application, key, sinceMs) => {
         check()
         const known = keys.get(`${application} ${key}`)
@@ -269,6 +299,19 @@ function memoryDatabase(
       },
     }
   }
+}
+
+function claimedOf(row: Row): StoredMessage {
+  const {
+    death: _death,
+    queue: { groupLimit },
+    isClaimed: _isClaimed,
+    attempt: _attempt,
+    groupTurn: _groupTurn,
+    blockedMs: _blockedMs,
+    ...message
+  } = row
+  return groupLimit === undefined ? message : { ...message, groupKey: groupLimit.key }
 }
 
 function isStale(row: Row | undefined, { kind, claim }: Settlement): boolean {

@@ -1,5 +1,4 @@
-import { isNodosumError, type MessageToStore } from '@nodosum/kernel'
-import type { Placement } from '@nodosum/kernel/internal'
+import { isNodosumError, type MessageToStore, type Placement } from '@nodosum/kernel'
 import type { LateClaims } from './late-claims.ts'
 import type { QueueCursor } from './queue-cursor.ts'
 import type { SqlRow } from './sql-statement.ts'

@@ -1,4 +1,4 @@
-import type { JobRecord, KeptLists } from '@nodosum/kernel/internal'
+import type { JobRecord, KeptLists } from '@nodosum/kernel'
 import { recordOf } from '../message-rows.ts'
 import { inScope, listScope, recordRows } from '../record-rows.ts'
 import { isUnlistedSql, listedMark } from './online-indexes.ts'
@@ -51,16 +51,6 @@ export class PostgresKeptLists implements KeptLists {
       [from, before, limit, ...lists.map((list) => this.scope + list)],
     )
     return rows.map(recordOf).map((one) => ({ ...one, id: one.id.slice(this.scope.length) }))
-  }
-
-  async count(list: string, nowMs: number): Promise<number> {
-    // A job that has finished again after a crash has two entries.
-    const [row] = await this.#connection.run(
-      `SELECT count(*) AS count FROM (SELECT DISTINCT substr(name, strpos(name, '.')) FROM ${this.#table}
-        WHERE id = $1::text AND expires_ms + 0 > $2::bigint) AS jobs`,
-      [this.scope + list, nowMs],
-    )
-    return Number(row?.count)
   }
 
   async read(ids: readonly string[], names: readonly string[]): Promise<JobRecord[]> {

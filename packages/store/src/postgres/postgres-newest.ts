@@ -1,5 +1,5 @@
 /** Reads the newest jobs and dead letters of a PostgreSQL store. In each statement, `$1` is the cluster. */
-import type { NewestRows } from '@nodosum/kernel/internal'
+import type { NewestRows } from '@nodosum/kernel'
 import { jobStateSql } from '../job-state.ts'
 import { postgresHint, postgresHintValues } from '../list-hint.ts'
 import { deadLetterOf } from '../message-rows.ts'

@@ -7,6 +7,7 @@ import type {
   MessageToStore,
   QueueName,
   Settlement,
+  SharedQueues,
   StoredJob,
   StoredMessage,
 } from '@nodosum/kernel'
@@ -21,7 +22,7 @@ import {
   runAtOf,
   withHolds,
 } from '../message-rows.ts'
-import { type CountWithKept, listScope } from '../record-rows.ts'
+import { listScope } from '../record-rows.ts'
 import { claimSql, insertClaimedSql } from './claim-sql.ts'
 import { DeadCounts } from './dead-counts.ts'
 import { GroupLimits } from './group-limits.ts'
@@ -50,6 +51,7 @@ import {
 import type { PostgresVacuum } from './postgres-vacuum.ts'
 import { QueueCursor } from './queue-cursor.ts'
 import { RunningLimit } from './running-limit.ts'
+import type { SchemaWatch } from './schema-watch.ts'
 import { SkippedJobs } from './skipped-jobs.ts'
 import type { SqlRow } from './sql-statement.ts'
 
@@ -69,19 +71,15 @@ export interface Retry {
 interface PostgresQueuesDependencies extends SqlSettings {
   readonly connection: PostgresConnection
   readonly cluster: string
-  readonly sharedId: string
   readonly acks: PostgresAcks
   readonly vacuum: PostgresVacuum
+  readonly watch: SchemaWatch
   knownDead(): number
   counted(counts: readonly JobCounts[], bytes: number): void
 }
 
 /** The job queues of one cluster in a PostgreSQL store. */
-export class PostgresQueues implements JobQueues {
-  readonly sharedId: string
-  readonly supportsOrdering = true
-  readonly supportsGroupLimits = true
-  readonly takesClaimOffers = true
+export class PostgresQueues implements JobQueues, SharedQueues {
   scannedBytes = 0
   onReplaced: ((job: StoredJob) => Promise<void>) | undefined
   readonly keys: OrderingKeys
@@ -116,7 +114,6 @@ export class PostgresQueues implements JobQueues {
 
   constructor(store: PostgresQueuesDependencies) {
     this.#store = store
-    this.sharedId = store.sharedId
     this.#sql = {
       ...queueSql(store),
       ...pollSql(store.schema),
@@ -406,7 +403,7 @@ export class PostgresQueues implements JobQueues {
   }
 
   async renew(
-    ...[claims, untilMs, contested]: Parameters<NonNullable<JobQueues['renew']>>
+    ...[claims, untilMs, contested]: Parameters<SharedQueues['renew']>
   ): Promise<readonly string[]> {
     const held = JSON.stringify(Object.fromEntries(claims.map((one) => [one.id, one.attempts])))
     const rows = await this.#run('renew', [
@@ -421,6 +418,10 @@ export class PostgresQueues implements JobQueues {
   async recoverKeys(nowMs: number): Promise<void> {
     await this.requeue(this.#sql.recover, [nowMs])
     await this.groups.recover()
+  }
+
+  maintain(): void {
+    this.#store.watch.tick()
   }
 
   checkVacuum(nowMs: number): Promise<HealthProblem | null> {
@@ -444,7 +445,7 @@ export class PostgresQueues implements JobQueues {
   }
 
   /** One statement, so that both counts are of the same moment. */
-  async countWithKept(nowMs: number, prefix: string): ReturnType<CountWithKept> {
+  async countWithKept(nowMs: number, prefix: string): ReturnType<JobQueues['countWithKept']> {
     const scope = `${listScope}${this.#store.cluster} `
     const text = `${this.#sql.count} UNION ALL ${this.#sql.countKept}`
     const rows = await this.run(text, [nowMs, scope + prefix])
@@ -462,7 +463,7 @@ export class PostgresQueues implements JobQueues {
   }
 
   async list(
-    ...[filter, { after, limit }]: Parameters<NonNullable<MessageStore['jobs']>>
+    ...[filter, { after, limit }]: Parameters<MessageStore['jobs']>
   ): Promise<readonly StoredJob[]> {
     const { id, application = null, state = null, nowMs } = filter
     if (id !== undefined)
@@ -527,7 +528,7 @@ export class PostgresQueues implements JobQueues {
     return this.requeue(this.#sql.rewrite, parameters)
   }
 
-  async abandoned(nowMs: number): ReturnType<NonNullable<JobQueues['abandoned']>> {
+  async abandoned(nowMs: number): ReturnType<SharedQueues['abandoned']> {
     // A store without a cluster name runs the jobs of all clusters.
     const rows = this.#store.cluster === '' ? [] : await this.#run('abandoned', [nowMs])
     return rows.map(({ name, count }) => ({ cluster: String(name), count: Number(count) }))

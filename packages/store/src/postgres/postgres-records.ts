@@ -1,5 +1,4 @@
-import type { DatabaseClient } from '@nodosum/kernel'
-import type { JobRecord, JobRecords } from '@nodosum/kernel/internal'
+import type { DatabaseClient, JobRecord, JobRecords } from '@nodosum/kernel'
 import { recordOf } from '../message-rows.ts'
 import { recordRows, withAttached } from '../record-rows.ts'
 import { WriteBatcher } from '../write-batcher.ts'

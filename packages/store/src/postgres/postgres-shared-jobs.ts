@@ -1,15 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { DatabaseClient, MessageToStore, StoredJob } from '@nodosum/kernel'
 import type {
+  DatabaseClient,
   JobRecord,
   JobSnapshot,
+  MessageToStore,
   RunEnd,
   ScheduleRow,
   ScheduleTick,
   SharedJobs,
+  StoredJob,
   StoredRun,
   UniqueKey,
-} from '@nodosum/kernel/internal'
+} from '@nodosum/kernel'
 import { deadLetterOf, jobOf, recordOf } from '../message-rows.ts'
 import { recordRows } from '../record-rows.ts'
 import { WriteBatcher } from '../write-batcher.ts'
@@ -41,7 +43,7 @@ interface Lookup {
   readonly nowMs: number
 }
 
-interface SharedJobsDependencies {
+interface SharedJobsDependencies extends Pick<SharedJobs, 'id' | 'leaseMs' | 'transactions'> {
   readonly connection: PostgresConnection
   readonly sql: JobSql
   readonly cluster: string
@@ -55,6 +57,10 @@ interface SharedJobsDependencies {
 }
 
 export class PostgresSharedJobs implements SharedJobs {
+  readonly id: string
+  readonly leaseMs: number
+  readonly queues: PostgresQueues
+  readonly transactions: SharedJobs['transactions']
   readonly #store: SharedJobsDependencies
   readonly #lookups = new WriteBatcher((all: readonly Lookup[]) => this.#find(all))
   readonly #snapshots = new WriteBatcher((all: readonly Lookup[]) => this.#snapshot(all))
@@ -68,6 +74,10 @@ export class PostgresSharedJobs implements SharedJobs {
   readonly #lastInserts = new Map<string, Promise<unknown>>()
 
   constructor(store: SharedJobsDependencies) {
+    this.id = store.id
+    this.leaseMs = store.leaseMs
+    this.queues = store.queues
+    this.transactions = store.transactions
     this.#store = store
     this.#steps = new PostgresSteps((...call) => this.#run(...call), store.connection.timeoutMs)
     this.#inserts = new LockAwareBatcher(

@@ -39,7 +39,6 @@ export const deadLetterColumns = `position, id, application, envelope,
 export type StoreSql = Readonly<
   Record<
     | 'count'
-    | 'due'
     | 'delivered'
     | 'dead'
     | 'list'
@@ -100,15 +99,6 @@ export function storeSql(schema: string, cluster: string): StoreSql {
     count: `SELECT (SELECT count(*) FROM ${schema}.messages WHERE ${own}) AS pending,
     (SELECT count(*) FROM (SELECT FROM ${schema}.dead_letters WHERE ${own} LIMIT $1::int) AS counted) AS dead,
     pg_total_relation_size('${schema}.messages') + pg_total_relation_size('${schema}.dead_letters') AS bytes`,
-    due: `WITH due AS MATERIALIZED (
-      SELECT position, octet_length(payload) AS bytes FROM ${schema}.messages
-      WHERE ${own} AND due_ms <= $1 AND (id NOT LIKE 'pin-%' OR starts_with(id, $2) OR expires_ms <= $3)
-      ORDER BY position LIMIT $4 FOR UPDATE SKIP LOCKED),
-    few AS (SELECT position FROM (
-      SELECT position, bytes, sum(bytes) OVER (ORDER BY position) AS total FROM due) AS sums
-      WHERE total = bytes OR total <= $5)
-    UPDATE ${schema}.messages AS m SET due_ms = $6, attempts = attempts + 1
-    FROM few WHERE m.position = few.position RETURNING m.*`,
     delivered,
     // The position alone does not identify a claim, because a failover or restore can rewind the sequence, and a later
     // claim raises `attempts` and `due_ms`. After a rewind, a dead letter may already have a job's position. Then pick

@@ -1,5 +1,4 @@
-import type { DatabaseClient } from '@nodosum/kernel'
-import type { JobRecord, SharedJobs } from '@nodosum/kernel/internal'
+import type { DatabaseClient, JobRecord, SharedJobs } from '@nodosum/kernel'
 import { recordOf } from '../message-rows.ts'
 import { LockAwareBatcher } from './lock-aware-batcher.ts'
 import type { JobSql } from './postgres-job-sql.ts'

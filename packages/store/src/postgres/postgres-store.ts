@@ -2,20 +2,22 @@ import {
   type DatabaseClient,
   type DeadLetter,
   type DeadLetterFilter,
+  type GroupTally,
   type HandledKey,
   type MessageStore,
   type MessageToStore,
+  type NewestRows,
   NodosumError,
   type Settlement,
   type StoredJob,
   type StoredMessage,
   type StoreStats,
+  type StoreTransactions,
 } from '@nodosum/kernel'
-import type { GroupTally, NewestRows } from '@nodosum/kernel/internal'
 import { asciiJson } from '@nodosum/kernel/internal'
 import { groupOfLetters, tallyOf } from '../group-names.ts'
 import { postgresHintValues } from '../list-hint.ts'
-import { deadLetterOf, filterValues, jobOf, messageOf } from '../message-rows.ts'
+import { deadLetterOf, filterValues, jobOf, noHandoffError } from '../message-rows.ts'
 import { WriteBatcher } from '../write-batcher.ts'
 import { BoundTransaction } from './bound-transaction.ts'
 import type { ClientCheck } from './known-cluster.ts'
@@ -40,10 +42,6 @@ import type { SqlRow } from './sql-statement.ts'
 const appendsMax = 10_000
 
 const pruneBatchSize = 1_000
-const pruneIntervalMs = 60_000
-
-/** How often messages are recounted, because other nodes also add and remove them. */
-const countIntervalMs = 10_000
 
 /** The least time that an insert waits for a connection, also if it has queued behind a slow batch. */
 const insertWaitMinMs = 1_000
@@ -69,8 +67,7 @@ interface Insert {
 }
 
 /** The messages of one cluster in PostgreSQL. */
-export class PostgresStore implements MessageStore {
-  readonly leaseMs: number
+export class PostgresStore implements MessageStore, StoreTransactions {
   readonly queues: PostgresQueues
   readonly newest: NewestRows
   readonly records: PostgresRecords
@@ -92,12 +89,9 @@ export class PostgresStore implements MessageStore {
   #stats = { pending: 0, dead: 0, bytes: 0 }
   #appending = 0
   #insertFailedMs = 0
-  #countedMs = 0
-  #prunedMs = Number.NEGATIVE_INFINITY
 
   constructor(connection: PostgresConnection, settings: StoreSettings) {
     const { schema, cluster, handledKeptMs, jobLeaseMs, watch, isUtf8, clientCheck } = settings
-    this.leaseMs = jobLeaseMs
     this.#connection = connection
     this.#handledKeptMs = handledKeptMs
     this.#watch = watch
@@ -141,6 +135,9 @@ export class PostgresStore implements MessageStore {
     const lists = new PostgresKeptLists(connection, schema, cluster)
     this.records = new PostgresRecords(connection, sql, cluster, lists)
     this.shared = new PostgresSharedJobs({
+      id: settings.sharedId,
+      leaseMs: jobLeaseMs,
+      transactions: this,
       connection,
       cluster,
       queues,
@@ -240,14 +237,12 @@ export class PostgresStore implements MessageStore {
     }
   }
 
-  async due(wanted: Parameters<MessageStore['due']>[0]): Promise<readonly StoredMessage[]> {
-    const { limit, bytesMax, pinnedPrefix = '', queue } = wanted
-    if (queue !== undefined) return await this.queues.claim(queue, wanted)
-    const [nowMs, untilMs] = [Math.round(wanted.nowMs), Math.round(wanted.untilMs)]
-    const rows = await this.#run('due', [nowMs, pinnedPrefix, nowMs, limit, bytesMax, untilMs])
-    if (performance.now() - this.#countedMs > countIntervalMs) this.count().catch(() => undefined)
-    if (performance.now() - this.#prunedMs > pruneIntervalMs) this.prune().catch(() => undefined)
-    return rows.map((row) => messageOf(row)).sort((one, other) => one.position - other.position)
+  due(wanted: Parameters<MessageStore['due']>[0]): Promise<readonly StoredMessage[]> {
+    return this.queues.claim(wanted.queue, wanted)
+  }
+
+  claimForHandoff(): Promise<never> {
+    return Promise.reject(noHandoffError())
   }
 
   settle(position: number, settlement: Settlement): Promise<boolean> {
@@ -286,7 +281,7 @@ export class PostgresStore implements MessageStore {
   }
 
   async tallyGroup(
-    ...[filter, page]: Parameters<NonNullable<MessageStore['tallyGroup']>>
+    ...[filter, page]: Parameters<MessageStore['tallyGroup']>
   ): Promise<readonly GroupTally[] | null> {
     const rows = await this.#groupRows.tally(filter, page)
     return rows ? tallyOf(rows) : null
@@ -323,7 +318,7 @@ export class PostgresStore implements MessageStore {
     return true
   }
 
-  async rewrite(job: Parameters<NonNullable<MessageStore['rewrite']>>[0]): Promise<boolean> {
+  async rewrite(job: Parameters<MessageStore['rewrite']>[0]): Promise<boolean> {
     const { position, id, envelope, priority, groupLimit } = job
     const values = [id, envelope, priority, groupLimit?.key, groupLimit?.max]
     const rewrites = job.isDead ? this.#deadRewrites : this.#rewrites
@@ -380,9 +375,10 @@ export class PostgresStore implements MessageStore {
     return await this.fingerprintOf(application, key, sinceMs, transaction)
   }
 
-  maintain(): void {
-    this.#watch.tick()
-  }
+  /** The caller's rollback does that. */
+  async undoMockedRecord(): Promise<void> {}
+
+  countTables(): void {}
 
   async backUp(): Promise<void> {
     const message = 'cannot back up a PostgreSQL store: use a database backup, such as pg_dump'
@@ -410,9 +406,9 @@ export class PostgresStore implements MessageStore {
     return this.#connection.run(this.#sql[name], values, { client, waitMs, isPrepared: endsLease })
   }
 
-  async prune(): Promise<void> {
+  /** Goes by `handledKeptMs`, because the records of transactions outlast the window of idempotency keys. */
+  async forgetKeys(): Promise<void> {
     const beforeMs = Date.now() - this.#handledKeptMs
-    this.#prunedMs = performance.now()
     const statements = [
       ['forget', [beforeMs, pruneBatchSize, Date.now()]],
       ['forgetKeys', [beforeMs, pruneBatchSize]],
@@ -426,7 +422,6 @@ export class PostgresStore implements MessageStore {
 
   /** @param deadMax counts at most this many dead letters */
   async count(deadMax: number | null = null): Promise<void> {
-    this.#countedMs = performance.now()
     const [row = {}] = await this.#run('count', [deadMax])
     const { pending, dead, bytes } = row
     this.#stats = { pending: Number(pending), dead: Number(dead), bytes: Number(bytes) }

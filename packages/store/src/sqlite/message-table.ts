@@ -1,5 +1,6 @@
 import { crc32 } from 'node:zlib'
 import type { MessageToStore } from '@nodosum/kernel'
+import { maxDateMs } from '../job-state.ts'
 import { sqliteHint } from '../list-hint.ts'
 import { runAtOf, unrouted } from '../message-rows.ts'
 import type { SqlRow } from '../postgres/sql-statement.ts'
@@ -90,11 +91,11 @@ export const statements = {
   // Checks the size here, because max_page_count would also reject the updates needed to drain the store.
   appendIfFits: `${queuedRowIf} WHERE (${usedBytes}) <= ?`,
   appendAlways: `${queuedRow} ON CONFLICT (position) DO NOTHING`,
-  due: `UPDATE messages SET due_ms = ?, attempts = attempts + 1 WHERE position IN (
+  claimForHandoff: `UPDATE messages SET due_ms = ?, attempts = attempts + 1 WHERE position IN (
       SELECT position FROM (
         SELECT position, length(payload) AS bytes,
           sum(length(payload)) OVER (ORDER BY due_ms, position ROWS UNBOUNDED PRECEDING) AS total
-        FROM (SELECT position, due_ms, payload FROM messages WHERE died_ms IS NULL AND due_ms <= ?
+        FROM (SELECT position, due_ms, payload FROM messages WHERE died_ms IS NULL AND due_ms <= ${maxDateMs}
           ORDER BY due_ms, position LIMIT ?))
       WHERE total = bytes OR total <= ?)
     RETURNING *`,
@@ -110,6 +111,8 @@ export const statements = {
   // Runs every minute, so it must read only the rows that it deletes.
   purgeOld: `DELETE FROM messages WHERE rowid IN (
     SELECT rowid FROM messages WHERE died_ms < ? LIMIT ?)`,
+  trim: `DELETE FROM messages WHERE position IN (
+    SELECT position FROM messages WHERE died_ms IS NOT NULL ORDER BY position LIMIT ?)`,
   remove: `DELETE FROM messages WHERE rowid IN (SELECT rowid FROM messages
     WHERE died_ms IS NOT NULL AND position IN (SELECT value FROM json_each(?)) LIMIT ?)`,
   // Files from the first release lack this table, so it is created on demand.

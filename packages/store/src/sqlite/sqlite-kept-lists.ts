@@ -1,5 +1,5 @@
 /** The lists of kept jobs in a SQLite store. */
-import type { KeptLists } from '@nodosum/kernel/internal'
+import type { KeptLists } from '@nodosum/kernel'
 import { recordOf } from '../message-rows.ts'
 import type { SqlRow } from '../postgres/sql-statement.ts'
 import { inScope, listScope, recordRows } from '../record-rows.ts'
@@ -81,7 +81,6 @@ export function sqliteKeptLists(run: Run): KeptLists {
       const rows = await run('keptEntries', ids, from, before, limit)
       return rows.map(recordOf).map((one) => ({ ...one, id: one.id.slice(listScope.length) }))
     },
-    count: (list, nowMs) => countEntries(run, list, nowMs, []),
     read: async (ids, names) =>
       (await run('keptRecords', JSON.stringify(ids), JSON.stringify(names))).map(recordOf),
     unlisted: async (afterId, limit) => (await run('unlisted', afterId, limit)).map(recordOf),

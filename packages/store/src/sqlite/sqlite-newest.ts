@@ -1,5 +1,5 @@
 /** Reads the newest jobs and dead letters of a SQLite store. */
-import type { NewestRows } from '@nodosum/kernel/internal'
+import type { NewestRows } from '@nodosum/kernel'
 import { jobStateSql } from '../job-state.ts'
 import { sqliteHint, sqliteHintValues } from '../list-hint.ts'
 import { deadLetterOf } from '../message-rows.ts'

@@ -2,7 +2,6 @@ import type { JobCounts, JobQueues, MessageStore, StoredJob } from '@nodosum/ker
 import { sqliteHintValues } from '../list-hint.ts'
 import { countsOf, jobOf, queueHeadOf } from '../message-rows.ts'
 import type { SqlRow } from '../postgres/sql-statement.ts'
-import type { CountWithKept } from '../record-rows.ts'
 import type { QueueStatement } from './queue-table.ts'
 import { runWithinSpace } from './row-batches.ts'
 import { countEntries, type ListStatement } from './sqlite-kept-lists.ts'
@@ -29,9 +28,6 @@ interface SqliteQueuesDependencies {
 
 /** The job queues of a SQLite store. */
 export class SqliteQueues implements JobQueues {
-  readonly sharedId = null
-  /** Each sender has its own file, so there is no order among the jobs of different senders. */
-  readonly supportsOrdering = false
   readonly #store: SqliteQueuesDependencies
   /** For each `countWithKept` in progress: the position that it has reached, and the jobs up to there that have left since. */
   readonly #counting = new Set<{ last: number; readonly finished: string[] }>()
@@ -87,7 +83,7 @@ export class SqliteQueues implements JobQueues {
   }
 
   /** One statement would hold up all writes. So this counts in parts, and notes the jobs that finish in between. */
-  async countWithKept(nowMs: number, prefix: string): ReturnType<CountWithKept> {
+  async countWithKept(nowMs: number, prefix: string): ReturnType<JobQueues['countWithKept']> {
     const progress = { last: 0, finished: [] }
     this.#counting.add(progress)
     try {
@@ -118,12 +114,12 @@ export class SqliteQueues implements JobQueues {
     for (const { last, finished } of this.#counting) if (position <= last) finished.push(id)
   }
 
-  async list(
-    ...[filter, page]: Parameters<NonNullable<MessageStore['jobs']>>
-  ): Promise<readonly StoredJob[]> {
+  async list(...[filter, page]: Parameters<MessageStore['jobs']>): Promise<readonly StoredJob[]> {
     const { id, application = null, state = null, nowMs, withPayload = false } = filter
-    if (id !== undefined)
-      return (await this.#rows('findJob', [nowMs, Number(withPayload), id, id])).map(jobOf)
+    if (id !== undefined) {
+      const found = await this.#rows('findJob', [nowMs, Number(withPayload), id, id])
+      return await this.#store.woken.marked(found.map(jobOf))
+    }
     const rows: SqlRow[] = []
     const { hint, payloadBytesMax = null } = filter
     const wanted = [...sqliteHintValues(hint), application, state]
@@ -166,10 +162,6 @@ export class SqliteQueues implements JobQueues {
 
   markWoken(id: string): Promise<void> {
     return this.#store.woken.add(id)
-  }
-
-  isWoken(id: string): boolean {
-    return this.#store.woken.has(id)
   }
 
   async *#ranges(from: number): AsyncGenerator<[after: number, last: number]> {

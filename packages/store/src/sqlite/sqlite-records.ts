@@ -1,6 +1,6 @@
 /** The outcomes and progress of jobs in a SQLite store. */
 
-import type { JobRecord, JobRecords, KeptLists } from '@nodosum/kernel/internal'
+import type { JobRecord, JobRecords, KeptLists } from '@nodosum/kernel'
 import { recordOf } from '../message-rows.ts'
 import type { SqlRow } from '../postgres/sql-statement.ts'
 import { recordRows } from '../record-rows.ts'

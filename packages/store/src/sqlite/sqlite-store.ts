@@ -1,19 +1,23 @@
 import {
+  type ClaimTerms,
   type DeadLetter,
   type DeadLetterFilter,
   type FailedDelivery,
+  type GroupTally,
   type HandledKey,
   isNodosumError,
   type JobQueues,
+  type JobRecords,
   type MessageStore,
   type MessageToStore,
+  type NewestRows,
   NodosumError,
   type Settlement,
   type StoredJob,
   type StoredMessage,
   type StoreStats,
+  type StoreTables,
 } from '@nodosum/kernel'
-import type { GroupTally, JobRecords, NewestRows, TableSizes } from '@nodosum/kernel/internal'
 import { type FailedSettlement, minimalHistory, shortenHistory } from '../failure-history.ts'
 import { groupOfLetters, tallyOf } from '../group-names.ts'
 import { sqliteHintValues } from '../list-hint.ts'
@@ -89,7 +93,7 @@ export class SqliteStore implements MessageStore {
   readonly newest: NewestRows = sqliteNewest(
     (statement, values) => this.#run(statement, values) as Promise<Rows>,
   )
-  readonly leaseMs = null
+  readonly shared = null
   readonly records: JobRecords
   readonly #queues: SqliteQueues
   readonly #woken: SqliteWakeUps
@@ -149,9 +153,7 @@ export class SqliteStore implements MessageStore {
     return this.#queues
   }
 
-  async jobs(
-    ...[filter, page]: Parameters<NonNullable<MessageStore['jobs']>>
-  ): Promise<readonly StoredJob[]> {
+  async jobs(...[filter, page]: Parameters<MessageStore['jobs']>): Promise<readonly StoredJob[]> {
     const group =
       filter.id === undefined && filter.state !== 'dead' ? filter.hint?.group : undefined
     if (group === undefined) return await this.#queues.list(filter, page)
@@ -164,7 +166,7 @@ export class SqliteStore implements MessageStore {
   }
 
   async tallyGroup(
-    ...[filter, page]: Parameters<NonNullable<MessageStore['tallyGroup']>>
+    ...[filter, page]: Parameters<MessageStore['tallyGroup']>
   ): Promise<readonly GroupTally[] | null> {
     const values = [filter.nowMs, ...groupValues(filter.group, filter, page)]
     return tallyOf((await this.#run('groupTally', values)) as Rows)
@@ -180,7 +182,7 @@ export class SqliteStore implements MessageStore {
     }
   }
 
-  countTables(tables: TableSizes): void {
+  countTables(tables: StoreTables): void {
     this.#thread.countTables(tables)
   }
 
@@ -227,25 +229,35 @@ export class SqliteStore implements MessageStore {
     })
   }
 
-  async due(wanted: Parameters<MessageStore['due']>[0]): Promise<readonly StoredMessage[]> {
-    const { nowMs, untilMs, limit, bytesMax, queue, isAttempt = true } = wanted
+  due(wanted: Parameters<MessageStore['due']>[0]): Promise<readonly StoredMessage[]> {
+    const { queue, isAttempt = true, priorityMin = lowestPriority } = wanted
     const step = Number(isAttempt)
-    const which = queue
-      ? [step, step, queue.application, queue.route, wanted.priorityMin ?? lowestPriority]
-      : [Math.round(nowMs)]
+    const which = [step, step, queue.application, queue.route, priorityMin]
+    return this.#claim('claim', which, wanted, isAttempt, queue.application)
+  }
+
+  async claimForHandoff(wanted: ClaimTerms): Promise<readonly StoredMessage[]> {
+    return await this.#woken.marked(await this.#claim('claimForHandoff', [], wanted, false))
+  }
+
+  async #claim(
+    statement: 'claim' | 'claimForHandoff',
+    which: readonly SqlValue[],
+    { nowMs, untilMs, limit, bytesMax }: ClaimTerms,
+    isAttempt: boolean,
+    application?: string,
+  ): Promise<StoredMessage[]> {
     if (this.#releaseClaims !== null) await this.#finishOpening()
     if (!this.#woken.isLoaded) await this.#woken.load()
     const [rows] = await runWithinSpace(limit, (most) =>
-      this.#run(queue ? 'claim' : 'due', [Math.round(untilMs), ...which, most, bytesMax]),
+      this.#run(statement, [Math.round(untilMs), ...which, most, bytesMax]),
     )
     const messages: StoredMessage[] = []
     for (const row of rows as Rows) {
-      if (hasValidChecksum(row))
-        messages.push(messageOf(row, queue?.application, Math.round(untilMs)))
+      if (hasValidChecksum(row)) messages.push(messageOf(row, application, Math.round(untilMs)))
       else await this.#deadLetterCorrupt(row.position as number, nowMs)
     }
-    // A claim without a queue is for a handoff, which takes the mark along.
-    if (isAttempt && queue) for (const { id } of messages) this.#woken.delete(id)
+    if (isAttempt) for (const { id } of messages) this.#woken.delete(id)
     return messages.sort((one, other) => one.position - other.position)
   }
 
@@ -341,6 +353,8 @@ export class SqliteStore implements MessageStore {
   }
 
   async forgetKeys(untilMs: number): Promise<void> {
+    // New keys delete expired ones. Only a store that is filling up needs the large delete.
+    if (this.#thread.measured <= this.#options.bytesMax / 2) return
     await this.#ensureKeyTable()
     await changeAllRows(
       async (limit) => (await this.#run('forgetKeys', [Math.round(untilMs), limit])) as number,
@@ -384,7 +398,7 @@ export class SqliteStore implements MessageStore {
     return changed > 0
   }
 
-  async rewrite(job: Parameters<NonNullable<MessageStore['rewrite']>>[0]): Promise<boolean> {
+  async rewrite(job: Parameters<MessageStore['rewrite']>[0]): Promise<boolean> {
     const { position, id, envelope, priority, isDead } = job
     const values = [envelope, envelope, priority, position, id, Number(isDead), id]
     return (await this.#run('rewrite', values)) === 1
@@ -402,6 +416,15 @@ export class SqliteStore implements MessageStore {
 
   async remove(positions: readonly number[]): Promise<number> {
     return await this.#delete('remove', [JSON.stringify(positions)])
+  }
+
+  async trimDeadLetters(keep: number, limit: number): Promise<number> {
+    const [changed] = await runWithinSpace(
+      Math.min(limit, Math.max(0, this.#dead - keep)),
+      (most) => this.#run('trim', [most]),
+    )
+    this.#addDead(-(changed as number))
+    return changed as number
   }
 
   async backUp(path: string): Promise<void> {

@@ -108,7 +108,7 @@ export class SqliteThread {
     return this.#isLost
   }
 
-  countTables(tables: TableSizes): void {
+  countTables(tables: Pick<TableSizes, 'add'>): void {
     tables.add('waiting_statements', this.#waiting)
   }
 

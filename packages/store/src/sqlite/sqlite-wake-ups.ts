@@ -1,4 +1,5 @@
-import { BoundedMap, type JobRecords } from '@nodosum/kernel/internal'
+import type { JobRecords } from '@nodosum/kernel'
+import { BoundedMap } from '@nodosum/kernel/internal'
 
 /** More than can be running at once. A mark that outlives its job is evicted in time. */
 const marksMax = 65_536
@@ -27,6 +28,12 @@ export class SqliteWakeUps {
 
   has(id: string): boolean {
     return this.#ids.size > 0 && this.#ids.has(id)
+  }
+
+  /** Sets `isWoken` in the jobs that have a mark. */
+  async marked<Job extends { readonly id: string }>(jobs: readonly Job[]): Promise<Job[]> {
+    if (!this.isLoaded) await this.load()
+    return jobs.map((job) => (this.has(job.id) ? { ...job, isWoken: true } : job))
   }
 
   add(id: string): Promise<void> {

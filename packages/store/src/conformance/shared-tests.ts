@@ -1,0 +1,219 @@
+import type { MessageStore, SharedJobs, SqlClient, StoredJob } from '@nodosum/kernel'
+import {
+  expectEqual,
+  type StoreConformanceTest,
+  type StoreHarness,
+  test,
+} from './conformance-test.ts'
+import { claim, claimIds, idsOf, job, leaseEndMs, text, waiting } from './messages.ts'
+
+/** Defines a test that a local store passes. */
+function sharedTest(
+  name: string,
+  check: (store: MessageStore, shared: SharedJobs, harness: StoreHarness) => Promise<void>,
+): StoreConformanceTest {
+  return test(`${name}, if it is shared`, async (harness) => {
+    const store = await harness.open()
+    if (store.shared !== null) await check(store, store.shared, harness)
+  })
+}
+
+const unique = { key: 'key~', replaces: false, expiresMs: 100_000 }
+const keyed = { orderingKey: unique.key }
+
+/** Conformance tests for `shared`. */
+export const sharedTests: readonly StoreConformanceTest[] = [
+  sharedTest('claims the jobs of an ordering key one at a time', async (store) => {
+    const append = (id: string): Promise<number> => store.append(job(id, { orderingKey: 'cart' }))
+    const [a, b] = [await append('a'), await append('b'), await append('c'), await append('d')]
+    await store.append(job('other', { orderingKey: 'account' }))
+    expectEqual('the first of each key', await claimIds(store), 'a:1,other:1')
+    await store.settle(a, { kind: 'postponed', dueMs: 500, attempts: 1, failures: [] })
+    expectEqual('during a backoff', await claimIds(store), '')
+    await store.queues.poll(500)
+    const later = { nowMs: 500 }
+    expectEqual('the retry', await claimIds(store, later), 'a:2')
+    await store.settle(a, { kind: 'delivered' })
+    expectEqual('after an ack', await claimIds(store, later), 'b:1')
+    await store.settle(b, {
+      kind: 'dead',
+      diedMs: 500,
+      reason: 'ERR_NODOSUM_EXPIRED',
+      failures: [],
+    })
+    await store.queues.cancel('c')
+    expectEqual('after a dead letter and a cancellation', await claimIds(store, later), 'd:1')
+  }),
+
+  sharedTest('renews only the claims that are still held', async (store, shared) => {
+    await store.append(job('held'))
+    const taken = await store.append(job('taken'))
+    const claims = await claim(store)
+    await store.settle(taken, {
+      kind: 'postponed',
+      dueMs: 0,
+      attempts: 1,
+      failures: [],
+      placement: waiting,
+    })
+    await claim(store)
+    expectEqual('taken by others', await shared.queues.renew(claims, 2 * leaseEndMs, []), ['taken'])
+    await store.queues.poll(leaseEndMs)
+    expectEqual('lost', await claimIds(store, { route: 'lost', isAttempt: false }), 'taken:2')
+  }),
+
+  sharedTest(
+    'limits the running jobs of a group and of an application',
+    async (store, { queues }) => {
+      const announced = Promise.withResolvers<string>()
+      queues.watchKeys(({ application }) => announced.resolve(application))
+      const groupLimit = { key: 'acme', max: 1 }
+      const first = await store.append(job('a', { groupLimit }))
+      await store.append(job('b', { groupLimit }))
+      expectEqual('the group', await claimIds(store), 'a:1')
+      const group = { application: 'shop', key: 'acme' }
+      await store.settle(first, {
+        kind: 'delivered',
+        claim: { id: 'a', attempts: 1, untilMs: leaseEndMs, group },
+      })
+      expectEqual('announced', await announced.promise, 'shop')
+      await queues.recoverKeys(100)
+      expectEqual('after an ack', await claimIds(store), 'b:1')
+      await store.append(job('c'))
+      queues.limitRunning('shop', 1)
+      expectEqual('the application', await claimIds(store), '')
+    },
+  ),
+
+  sharedTest(
+    'has one id, and nothing to report when it is new',
+    async (store, shared, { open }) => {
+      const { id, leaseMs, queues } = shared
+      expectEqual('the id for another node', (await open()).shared?.id, id)
+      expectEqual('lease', leaseMs > 0, true)
+      queues.maintain()
+      queues.adoptCount(await store.queues.count(100), 0, 0)
+      const reports = [
+        queues.scannedBytes,
+        queues.unclaimingIds,
+        await queues.abandoned(100),
+        await queues.checkVacuum(0),
+      ]
+      expectEqual('reports', reports, [0, [], [], null])
+    },
+  ),
+
+  sharedTest('keeps or replaces the job of a unique key', async (store, shared) => {
+    const append = async (id: string, replaces: boolean): Promise<string> => {
+      const stays = await shared.appendUnique(job(id, keyed), { ...unique, replaces })
+      return `${stays.id} ${stays.status}`
+    }
+    expectEqual('new', await append('key~1', false), 'key~1 added')
+    expectEqual('repeated', await append('key~2', false), 'key~1 kept')
+    expectEqual('replacing', await append('key~3', true), 'key~3 replaced')
+    await claim(store)
+    expectEqual('beside a running job', await append('key~4', true), 'key~4 added')
+    expectEqual('latest', await shared.latestOf(unique.key), 'key~4')
+    expectEqual('found', idsOf(await shared.find(unique.key, 100)), 'key~3,key~4')
+    expectEqual('snapshot', (await shared.snapshot(unique.key, 100)).job?.id, 'key~4')
+    expectEqual('ended', await shared.ended(['key~1', 'key~3']), ['key~1'])
+    const [running] = (await shared.find('key~3', 100)) as [StoredJob]
+    const replaced: string[] = []
+    shared.watchReplaced(async ({ payload }) => void replaced.push(text(payload)))
+    const retry = { kind: 'postponed', dueMs: 500, attempts: 1, failures: [] } as const
+    await store.settle(running.position, { ...retry, placement: { ...waiting, ...keyed } })
+    expectEqual(
+      'gave way',
+      [await shared.giveWay('key~3', 1, 100), replaced],
+      [true, ['payload of key~3']],
+    )
+  }),
+
+  sharedTest('changes jobs together with their records', async (store, shared) => {
+    await store.append(job('running'))
+    await claim(store)
+    await store.append(job('waiting'))
+    const ids = ['running', 'waiting']
+    expectEqual(
+      'payload',
+      text((await shared.withPayloads(['waiting']))[0]?.payload),
+      'payload of waiting',
+    )
+    expectEqual('rescheduled', await shared.change(ids, 900), ['waiting'])
+    const records = ids.map((id) => ({ id, name: 'outcome', value: '{}', expiresMs: 9_000 }))
+    expectEqual('cancelled', await shared.change(ids, null, undefined, { records }), ['waiting'])
+    const outcomes = await Promise.all(ids.map((id) => store.records.read(id)))
+    expectEqual('outcomes', idsOf(outcomes.flat()), 'waiting')
+    expectEqual('stopped', await shared.change(ids, null, undefined, { stops: true }), ['running'])
+  }),
+
+  sharedTest('keeps the first result of each step', async (store, shared) => {
+    await store.append(job('a'))
+    const step = { id: 'a', name: 'step pay', expiresMs: 9_000 }
+    expectEqual('of an unknown job', await shared.beginStep({ ...step, id: 'b' }), null)
+    expectEqual('new', await shared.resumeStep(step), { value: '', failed: '' })
+    expectEqual('begun', await shared.begunSteps('a'), [step.name])
+    const finish = (value: string): Promise<string> => shared.finishStep({ ...step, value })
+    expectEqual(
+      'finished',
+      [await finish('1'), await finish('2'), await shared.beginStep(step)],
+      ['1', '1', '1'],
+    )
+    const { steps, next } = await shared.finishedSteps('a', 0)
+    const listed = [...steps, ...(await shared.steps('a', 10))].map(({ value }) => value)
+    expectEqual('listed', [listed, next], [['1', '1'], null])
+  }),
+
+  sharedTest('reports its paused queues', async (store, shared) => {
+    for (const name of ['mail', 'shop send']) await shared.setPaused(name, true)
+    await shared.setPaused('mail', false)
+    const seen = [await shared.pauses(), (await store.queues.poll(100)).pauses]
+    expectEqual('listed and polled', seen, [['shop send'], ['shop send']])
+  }),
+
+  sharedTest('fires each tick of a schedule once', async (store, shared) => {
+    const key = 'shop send daily'
+    const row = { key, timing: '1', value: '{}', tickMs: 500, revision: 'a' }
+    const tickOf = async (): Promise<number | undefined> =>
+      (await shared.schedules(key, key, 1))[0]?.tickMs
+    await shared.setSchedule(row, 100)
+    expectEqual('next tick', (await store.queues.poll(100)).nextTickMs, 500)
+    const [schedule = row] = await shared.claimSchedules(500, 900, 10)
+    expectEqual('claimed twice', await shared.claimSchedules(500, 900, 10), [])
+    for (const id of ['tick', 'repeat'])
+      await shared.fire([{ schedule, nextMs: 1_500, job: job(id) }])
+    expectEqual('fired', [await claimIds(store), await tickOf()], ['tick:1', 1_500])
+    expectEqual('started by hand', await shared.startRun(key, job('manual')), true)
+    await shared.endRun({ key, messageId: 'manual', state: 'completed' })
+    await store.queues.cancel('manual')
+    const last = (await shared.lastRuns([key], 600)).get(key)
+    expectEqual('last run', [last?.messageId, last?.state], ['manual', 'completed'])
+    expectEqual(
+      'retimed',
+      await shared.retimeSchedule({ ...row, timing: '2', tickMs: 2_000 }, 600),
+      2_000,
+    )
+    const rewrite = (): Promise<boolean> => shared.rewriteSchedule(row, 'b')
+    expectEqual('rewritten once', [await rewrite(), await rewrite()], [true, false])
+    expectEqual('paused', [await shared.pauseSchedule(key), await tickOf()], [true, 0])
+    const resumed = await shared.resumeSchedule({ key, timing: '2', tickMs: 3_000 })
+    expectEqual('resumed', [resumed, await tickOf()], [true, 3_000])
+    expectEqual('removed', [await shared.removeSchedule(key), await tickOf()], [true, undefined])
+  }),
+
+  sharedTest("writes in the caller's transaction", async (store, { transactions }, harness) => {
+    if (harness.inTransaction === undefined) throw new Error('the harness needs inTransaction')
+    const seen: boolean[] = []
+    for (const id of ['a', 'b'])
+      await harness.inTransaction((client) =>
+        transactions.bindTransaction(client, async (bound) => {
+          const first = transactions.firstTime(bound as SqlClient, 'shop', 'message')
+          await Promise.all([first, store.append(job(id), bound as SqlClient)])
+          seen.push(await first)
+        }),
+      )
+    await transactions.undoMockedRecord('shop', { id: 'unknown' })
+    expectEqual('the first time', seen, [true, false])
+    expectEqual('committed', await claimIds(store), 'a:1,b:1')
+  }),
+]
