@@ -8,6 +8,7 @@ import type {
   Scheduler,
   StoredMessage,
 } from '@nodosum/kernel'
+import type { IdleWatch } from '@nodosum/kernel/internal'
 import type { Ending } from './engine/ending.ts'
 import type { Pauses } from './engine/pauses.ts'
 import type { Slot, Workers } from './engine/workers.ts'
@@ -99,6 +100,8 @@ export interface OutboxDependencies<
   readonly onlyEnqueues?: (() => boolean) | undefined
   /** Whether this node runs the jobs of the application, or of any, although it is draining. @internal */
   readonly lastResort?: ((application?: string) => boolean) | undefined
+  /** Tells the node's drain when jobs have started or settled. @internal */
+  readonly idleWatch?: IdleWatch
   /** Returns null for a malformed envelope, which dead-letters its message. Default: any JSON object is valid. */
   readonly parseEnvelope?: ((envelope: string) => Envelope | null) | undefined
   /** Default: `JSON.stringify`. */

@@ -17,6 +17,14 @@ export {
 export type { ControlAccess, ControlAction } from './contracts/control-access.ts'
 export { isTransient, schedulePrefix } from './contracts/coordination.ts'
 export { packFailure, unpackFailure } from './contracts/failure-text.ts'
+export type {
+  DrainStep,
+  Guest,
+  GuestReport,
+  GuestWork,
+  LeaveStep,
+  MemberNews,
+} from './contracts/guest.ts'
 export { healthCheck, healthLevel, listNames } from './contracts/health.ts'
 export { mergeCounts, noJobs } from './contracts/job-counts.ts'
 export { copyExpiresInMs, neverExpiresInMs, shownExpiry } from './contracts/job-expiry.ts'
@@ -71,6 +79,7 @@ export {
   sizeBoundsBytes,
 } from './core/histogram.ts'
 export { formatHostPort } from './core/host-port.ts'
+export { IdleWatch, idleTickMs } from './core/idle-watch.ts'
 export { invariant, unreachable } from './core/invariant.ts'
 export { JobOffers } from './core/job-offers.ts'
 export { type LogEvent, logEvents } from './core/log-events.ts'

@@ -4,7 +4,6 @@ import { systemRandom, systemScheduler } from '@nodosum/kernel/node'
 import { type MessagingOptions, messagingOptions } from './options.ts'
 import type { Directory, Membership, Session, Sessions } from './ports.ts'
 import { ClusterDirectory } from './routing/cluster-directory.ts'
-import { followMembers } from './service/follow-members.ts'
 import { MessagingService } from './service/messaging-service.ts'
 
 type Dependencies = ConstructorParameters<typeof MessagingService>[0]
@@ -60,7 +59,7 @@ export function openMessaging(given: OpenMessagingOptions): MessagingService {
   })
   sessions.onSession = (session: Session) => messaging.attach(session)
   if (membership !== undefined) {
-    followMembers(messaging, membership)
+    messaging.follow(membership)
     if (membership.waitsFor === null) messaging.joined()
     else membership.watch({ joined: () => messaging.joined() })
     membership.onConflict ??= (error) => {
@@ -89,9 +88,9 @@ async function leaveCluster(
   messaging: MessagingService,
   membership: NonNullable<OpenMessagingOptions['membership']>,
 ): Promise<void> {
-  messaging.topics.drain.exemptCaller()
+  messaging.shutdown.requested()
   try {
-    await messaging.work.finishTopics()
+    await messaging.shutdown.release(false)
     await messaging.leave()
   } finally {
     membership.leave()

@@ -4,7 +4,14 @@ import {
   type HealthProblem,
   NodosumError,
 } from '@nodosum/kernel'
-import { healthCheck, listNames, redactForReaders, type TableSizes } from '@nodosum/kernel/internal'
+import {
+  type Guest,
+  healthCheck,
+  type IdleWatch,
+  listNames,
+  redactForReaders,
+  type TableSizes,
+} from '@nodosum/kernel/internal'
 import { described } from '@nodosum/kernel/options/internal'
 import type { AtomicBroadcasts } from './atomic/atomic-broadcasts.ts'
 import type { Committed } from './atomic/atomic-coordinator.ts'
@@ -13,6 +20,7 @@ import type { BackendGuard } from './backends/backend-guard.ts'
 import type { StoreBackend } from './backends/store-backend.ts'
 import type { Lease } from './locks/lease.ts'
 import { type LeaseSet, leaseSetOf } from './locks/lease-set.ts'
+import { LockGuest } from './locks/lock-guest.ts'
 import type { LockActivity, LockService } from './locks/lock-service.ts'
 import { Singleton, type SingletonContext, type SingletonDependencies } from './locks/singleton.ts'
 import type { QuorumOptions } from './options.ts'
@@ -234,7 +242,7 @@ export class Quorum {
     return this.#store?.isUsed ?? true
   }
 
-  /** Whether a lock is held, or a singleton has not stopped. */
+  /** Whether a lock is held or has just been asked for, or a singleton has not stopped. */
   get isBusy(): boolean {
     return this.#dependencies.locks.isBusy || this.#singletons.size > 0
   }
@@ -342,14 +350,11 @@ export class Quorum {
     await Promise.all([...this.#singletons].map((singleton) => this.#stop(singleton)))
   }
 
-  /**
-   * Aborts the signals of the held locks, and waits up to `waitMs` for their release. New locks are still granted.
-   *
-   * @param closeByMs the time on the monotonic clock beyond which `release` waits for no holder
-   * @internal
-   */
-  abortHolders(waitMs: number, closeByMs: number): Promise<void> {
-    return this.#dependencies.locks.abortHolders(waitMs, closeByMs)
+  /** Returns the part of locks and singletons in the drain of a node. @internal */
+  asGuest(idleWatch: IdleWatch): Guest {
+    const { locks, logger } = this.#dependencies
+    locks.idleWatch = idleWatch
+    return new LockGuest(this, locks, logger)
   }
 
   /** Enters the singletons that `drain` has stopped into their elections again. */
@@ -402,6 +407,7 @@ export class Quorum {
   async #stop(singleton: Singleton): Promise<void> {
     await singleton.stop()
     this.#singletons.delete(singleton)
+    this.#dependencies.locks.idleWatch?.notify()
   }
 
   #elections(call: string): ElectionService {

@@ -304,6 +304,7 @@ export class Claimer {
 
   readonly #run = (): void => {
     this.#isScheduled = false
+    this.#dependencies.state.idleWatch?.notify()
     for (const [queue, message, claim] of inStartOrder(this.#claimed.splice(0))) {
       if (claim.mode === 'prefetch') queue.prefetch.add(message)
       else this.#dispatch(queue, message, claim)

@@ -5,7 +5,7 @@ import {
   type NodosumError,
   type Scheduler,
 } from '@nodosum/kernel'
-import { errorFields, sleep } from '@nodosum/kernel/internal'
+import { errorFields, type IdleWatch, sleep } from '@nodosum/kernel/internal'
 import { JobActivity } from '../stats/job-activity.ts'
 import { JobStats } from '../stats/job-stats.ts'
 import type { OutboxCounters, StoredSnapshot } from '../stats/snapshot.ts'
@@ -26,6 +26,8 @@ export class OutboxState {
   /** Whether claiming is paused, because the node is handing off its backlog. */
   isPaused = false
   isClosed = false
+  /** Notified when the jobs in flight or about to start may have changed. */
+  idleWatch: Pick<IdleWatch, 'notify'> | null = null
   problem: NodosumError | null = null
   /** The size of the store when the problem occurred. */
   #problemBytes = 0
@@ -46,6 +48,7 @@ export class OutboxState {
 
   delivering(change: number): void {
     this.inFlight += change
+    this.idleWatch?.notify()
     if (this.inFlight + this.#claims === 0) this.#idle?.resolve()
   }
 

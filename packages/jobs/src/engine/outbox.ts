@@ -113,6 +113,7 @@ export class Outbox<
     const nowMs = (): number => Math.floor(scheduler.wallMs())
     const pinnedPrefix = `pin-${hashText(self).toString(16)}.`
     const state = new OutboxState(store, logger, scheduler)
+    state.idleWatch = dependencies.idleWatch ?? null
     const workers = dependencies.workers ?? localWorkers(pinnedPrefix)
     const lease = new Lease(store, scheduler, nowMs, state.reportError)
     this.#idPrefix = newBootId(random)

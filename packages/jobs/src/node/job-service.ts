@@ -10,7 +10,7 @@ import { SubscriberLists } from '../stats/subscriber-lists.ts'
 import { sharedStoreApplication, turnsApplication } from '../workers/job-channel.ts'
 import type { DeadLetter, DeadLetters } from './dead-letters.ts'
 import { JobIntake } from './job-intake.ts'
-import type { JobShutdown } from './job-shutdown.ts'
+import { JobShutdown } from './job-shutdown.ts'
 import { type NamedJobs, namedJobs } from './named-jobs.ts'
 import { NodeJobs } from './node-jobs.ts'
 import type { NodeProducer } from './node-producer.ts'
@@ -64,8 +64,6 @@ export class JobService {
   readonly namedJobs: NamedJobs
   /** The test cluster records what passes through it. @internal */
   readonly producer: NodeProducer
-  /** @internal */
-  readonly jobShutdown: JobShutdown
   /** Null without the option `subscribers`. @internal */
   readonly subscriberLists: SubscriberLists | null
   readonly #messaging: MessagingService
@@ -109,7 +107,6 @@ export class JobService {
     this.guardedDeadLetters = jobs.guardedDeadLetters
     this.deadLettersFor = jobs.deadLettersFor
     this.jobInspector = jobs.inspector
-    this.jobShutdown = jobs.shutdown
     this.namedJobs = namedJobs(jobs.producer, context.codec)
     this.producer = jobs.producer
   }
@@ -189,23 +186,11 @@ function portOf(jobs: NodeJobs, { environment }: JobsHost): JobsPort {
     outbox: stored,
     calls: { ...enqueueCalls(producer), storeMessage: (message) => producer.storeMessage(message) },
     receiver: (runner, outcomes) => new JobIntake(runner, outcomes, environment, jobs),
-    hasDueJobs: () => jobs.hasDueJobs,
-    pending: () => stored.outbox?.snapshot().pending ?? 0,
+    guest: new JobShutdown(jobs, environment),
     announced: () =>
       stored.sharedId === null ? [] : [sharedStoreApplication(stored.sharedId), turnsApplication],
     limit: (application, limits) => jobs.workers.limit(application, limits),
     wake: () => stored.outbox?.wake(),
-    workersChanged: () => stored.outbox?.workersChanged(),
-    memberGone: () => stored.outbox?.memberGone(),
-    sessionLost: (peer) => jobs.sessionLost(peer),
     countTables: (tables) => jobs.countTables(tables),
-    drain: () => jobs.running.drain(),
-    undrain: () => {
-      stored.undrain()
-      jobs.drain.isDraining = false
-    },
-    handOff: (...handoff) => stored.handOff(...handoff),
-    stop: (error) => jobs.stop(error),
-    close: () => jobs.close(),
   }
 }

@@ -29,7 +29,6 @@ import { AwaitedJobs } from './awaited-jobs.ts'
 import type { DeadLetter } from './dead-letters.ts'
 import { JobControl } from './job-control.ts'
 import { JobEvents } from './job-events.ts'
-import { JobShutdown } from './job-shutdown.ts'
 import { NodeProducer } from './node-producer.ts'
 import { NodeStore } from './node-store.ts'
 import { NodeWorkers } from './node-workers.ts'
@@ -50,7 +49,6 @@ export class NodeJobs {
   readonly unusable: UnusableJobs
   /** Handles the messages and requests of the host's `channel`. */
   readonly control: JobControl
-  readonly shutdown: JobShutdown
   readonly queries: Jobs
   readonly inspector: JobInspector
   /** Limited by the access rules to what this node may read and change. */
@@ -178,7 +176,6 @@ export class NodeJobs {
     })
     this.guardedDeadLetters = lettersOf(own, authorize)
     this.deadLettersFor = (caller) => lettersOf(callerOf(caller))
-    this.shutdown = new JobShutdown({ scheduler, stored, running, drain })
     this.control = new JobControl({
       ...{ ...host, stored, workers, running, drain, events, reservations },
       queries: store,

@@ -266,6 +266,7 @@ export class NodeStore {
       ...{ self, options, scheduler, logger, audit, store, pauses, workers: sender },
       ...{ lastResort, workerStatus, countingNode, onlyEnqueues, onJobEvent },
       random: random.stream('outbox'),
+      idleWatch: this.#dependencies.environment.idleWatch,
       turnTakers: () => turnTakers(this.#dependencies.directory, this.sharedId),
       format,
       parseEnvelope: parseStoredCall,

@@ -252,6 +252,7 @@ export class BroadcastQueue {
 
   #remove(shared: SharedPayload): void {
     this.#deps.broadcasts.give(shared)
+    this.#deps.idleWatch.notify()
     this.#bytes -= shared.bytes + copyOverheadBytes
     if (this.#bytes > 0) return
     if (this.#graceSinceMs !== null) this.#graceUsedMs += this.#nowMs() - this.#graceSinceMs

@@ -24,7 +24,7 @@ interface Gap {
   lastMs: number
 }
 
-export type GapNotifierDependencies = Pick<Environment, 'scheduler' | 'waits'> & {
+export type GapNotifierDependencies = Pick<Environment, 'idleWatch' | 'scheduler' | 'waits'> & {
   readonly broadcasts: { notices: number }
   readonly directory: Pick<Environment['directory'], 'isPresent' | 'bootId'>
 }
@@ -86,6 +86,7 @@ export class GapNotifier {
     }
     this.#isSending = false
     this.#deps.broadcasts.notices -= 1
+    this.#deps.idleWatch.notify()
   }
 
   /** Resolves with false if the notice must be sent again. */

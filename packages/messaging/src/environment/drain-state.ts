@@ -19,6 +19,8 @@ export class DrainState {
   isNestedOnly = false
   /** The number of messages that this node has refused for its drain, and that cannot go to another node. */
   refused = 0
+  /** The contexts of the topic handlers that have called `drain()` or `close()`, and are not waited for. */
+  readonly callers: WeakSet<object> = new WeakSet()
   readonly #directory: Directory
   /** The members that have announced a drain on their session, with their boot ids. Bounded by the member list. */
   readonly #peers = new Map<NodeId, { readonly bootId: string; readonly stage: DrainStage }>()

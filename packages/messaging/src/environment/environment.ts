@@ -1,5 +1,6 @@
 import type { NodeId, Tracing } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
+import { IdleWatch } from '@nodosum/kernel/internal'
 import type { NodeContext } from '../base/node-context.ts'
 import type { OutboxPort } from '../base/outbox-port.ts'
 import { Waits } from '../base/waits.ts'
@@ -33,6 +34,8 @@ export interface Environment extends NodeContext {
   readonly loop: EventLoopMonitor
   readonly waits: Waits
   readonly drain: DrainState
+  /** Notified when work ends for which a drain or a close may be waiting. */
+  readonly idleWatch: IdleWatch
   readonly view: FreshView
   readonly drops: DropLog
   readonly missing: MissingApplications
@@ -80,6 +83,7 @@ export function createEnvironment(
     canary: new CanaryCounters(directory, scheduler, isControl),
     waits,
     drain: new DrainState(directory),
+    idleWatch: new IdleWatch(scheduler),
     view: new FreshView(given, waits),
     drops: new DropLog(logger, scheduler),
     missing: new MissingApplications(directory, scheduler),

@@ -1,4 +1,5 @@
 import { type ApplicationId, isNodosumError, type NodeId, type TimerHandle } from '@nodosum/kernel'
+import type { IdleWatch } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node/internal'
 import type { NodeContext } from '../base/node-context.ts'
 import type { Waits } from '../base/waits.ts'
@@ -37,7 +38,6 @@ const spreadPeersMax = 50
 /** If more of the owners are new, a lookup may not find the earlier one, so copies do not wait. */
 const newShareMax = 1 / 3
 const retryMs = 100
-const closePollMs = 10
 /** `handOver` gives up after this long without progress. */
 const stalledMs = 5_000
 /** How long the answer about a running call waits for its end. */
@@ -46,6 +46,7 @@ const runningWaitMs = 1_000
 interface KeyCopiesDependencies
   extends Pick<NodeContext, 'self' | 'scheduler' | 'random' | 'options'> {
   readonly waits: Waits
+  readonly idleWatch: IdleWatch
   readonly owners: KeyOwners
   /** The calls that this node has run. */
   readonly own: IdempotencyCache
@@ -144,10 +145,12 @@ export class KeyCopies {
 
   /** Call this once the node owns no keys. */
   async handOver(): Promise<void> {
-    const { scheduler, waits } = this.#deps
+    const { scheduler, idleWatch } = this.#deps
     this.#progressMs = scheduler.nowMs()
-    while (this.review() && !this.#isClosed && scheduler.nowMs() < this.#progressMs + stalledMs)
-      await waits.pause(closePollMs, undefined).catch(() => {})
+    await idleWatch.waitWhile(
+      () => this.review() && !this.#isClosed,
+      () => this.#progressMs + stalledMs - scheduler.nowMs(),
+    )
   }
 
   close(): void {
@@ -247,6 +250,7 @@ export class KeyCopies {
 
   #send(application: ApplicationId, outflow: Outflow): void {
     const { owed, sending } = outflow
+    this.#deps.idleWatch.notify()
     for (const [peer, keys] of owed) {
       if (this.#isClosed || sending.size >= receiversMax) return
       if (sending.has(peer)) continue

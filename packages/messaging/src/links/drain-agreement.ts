@@ -40,7 +40,7 @@ export interface DrainedLanes {
   peerChanged(isDraining: boolean): void
 }
 
-type Dependencies = Pick<Environment, 'directory' | 'drain' | 'scheduler'>
+type Dependencies = Pick<Environment, 'directory' | 'drain' | 'idleWatch' | 'scheduler'>
 
 /** Agrees with the peer of one session on the last calls that a draining node takes. See decision 0069. */
 export class DrainAgreement {
@@ -53,6 +53,8 @@ export class DrainAgreement {
   /** The calls that are taken because the peer has not confirmed yet. */
   #takes: 'all' | 'messages' | 'marked' = 'marked'
   #waitsUntilMs = 0
+  /** Whether the last review found a backlog, which may have lasted until now. */
+  #hadBacklog = false
   /** Null until the peer has confirmed the latest round. */
   #marks: Marks | null = null
   /** The last frame of each responding lane when the drain was done. */
@@ -75,6 +77,7 @@ export class DrainAgreement {
   /** Whether this node takes a call although it rejects new work. */
   readonly owes = (lane: IncomingLane, sequence: number, bits: number): boolean => {
     this.tell()
+    this.#deps.idleWatch.notify()
     const isOwed = this.#isOwed(lane, sequence, bits)
     // The handler may not be tracked, and may make a call before the next review.
     if (
@@ -116,7 +119,7 @@ export class DrainAgreement {
     if (this.#takes === 'marked' && this.#lanes.hasBacklog()) this.#ask('messages')
   }
 
-  /** Call this often during a drain. Returns whether the drain must still wait for the peer. */
+  /** Call this after each notification of a drain. Returns whether the drain must still wait for the peer. */
   review(): boolean {
     const { session } = this.#channel
     const nowMs = this.#deps.scheduler.nowMs()
@@ -129,8 +132,10 @@ export class DrainAgreement {
       session.end(new NodosumError('ERR_NODOSUM_CONNECTION_LOST', message, { details }))
     }
     // Without a mark, only an empty lane shows that nothing else waits in the sender's buffer.
-    if (this.#takes !== 'marked' && this.#lanes.hasBacklog())
+    const hasBacklog = this.#takes !== 'marked' && this.#lanes.hasBacklog()
+    if (hasBacklog || this.#hadBacklog)
       this.#waitsUntilMs = Math.max(this.#waitsUntilMs, nowMs + refillMs)
+    this.#hadBacklog = hasBacklog
     const isInTime = nowMs < this.#waitsUntilMs
     if (!isInTime) this.#takes = 'marked'
     if (standing !== 'present') return false

@@ -404,6 +404,8 @@ export class PeerLink {
   /** Dispatches a control frame to the lane that it refers to. */
   readonly #received = (type: number, bytes: Uint8Array, start: number, end: number): void => {
     const reader = new ByteReader(bytes, start, end)
+    // Replies, confirmations and the frames of a drain all arrive here.
+    this.#environment.idleWatch.notify()
     if (type >= drainFrame.drain && type <= drainFrame.closing)
       return this.agreement.received(type, reader)
     const stream = reader.varint()
@@ -436,6 +438,7 @@ export class PeerLink {
   #closed(reason: NodosumError): void {
     const senders = new Set([...this.#senders.values(), ...this.#streams.values()])
     for (const all of [this.#senders, this.#messages, this.#requests, this.#streams]) all.clear()
+    this.#environment.idleWatch.notify()
     this.#events.closed(this)
     this.#takeBackRefused()
     this.#outgoing.clear()

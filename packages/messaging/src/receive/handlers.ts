@@ -43,6 +43,7 @@ type HandlersDependencies = Pick<
   | 'outgoing'
   | 'options'
   | 'peers'
+  | 'idleWatch'
   | 'scheduler'
   | 'turn'
 >
@@ -214,6 +215,7 @@ export class Handlers {
 
   streamFinished(): void {
     this.#streams -= 1
+    this.#deps.idleWatch.notify()
   }
 
   get freeMessageSlots(): number {
@@ -241,6 +243,7 @@ export class Handlers {
 
   messageFinished(): void {
     this.#messages -= 1
+    this.#deps.idleWatch.notify()
     this.#fillMessageSlots()
   }
 

@@ -34,7 +34,10 @@ const contextBytes = 512
 const admittedMax = 131_072
 
 type InboundRequestsDependencies = AdmissionDependencies &
-  Pick<Environment, 'codec' | 'outbox' | 'keyed' | 'messageBytesMax' | 'scheduler' | 'tracing'>
+  Pick<
+    Environment,
+    'codec' | 'outbox' | 'keyed' | 'messageBytesMax' | 'idleWatch' | 'scheduler' | 'tracing'
+  >
 
 interface Arrival {
   readonly sequence: number
@@ -231,6 +234,7 @@ class InboundRequest implements QueuedRequest, CallEntry {
     else this.#caller.end()
     this.#lane.release(this)
     this.#lane.handlers.requests.finished(this)
+    this.#lane.deps.idleWatch.notify()
   }
 }
 

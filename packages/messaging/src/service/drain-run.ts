@@ -1,8 +1,7 @@
-import { errorFields } from '@nodosum/kernel/internal'
+import { errorFields, idleTickMs, within } from '@nodosum/kernel/internal'
 import type { Environment } from '../environment/environment.ts'
-import type { StateRegistry } from '../state/state-registry.ts'
-import type { JobsPort } from './jobs-port.ts'
-import type { WorkDrain } from './work-drain.ts'
+import type { Guests } from './guests.ts'
+import type { Shutdown } from './shutdown.ts'
 
 /** The result of a drain. */
 export interface DrainReport {
@@ -29,30 +28,18 @@ export interface DrainTerms {
   readonly undone: AbortSignal
 }
 
-/** The layers beside messaging that take part in a drain. */
-interface Participants {
-  /** Whether the node will close, so that subscriptions must come to an end too. */
-  isShutdown(): boolean
-  /** Called once the peers have been told. */
-  announced?(): void
-  holdsLocks?(): boolean
-  /** Called repeatedly while work is unfinished. */
-  waiting?(): void
+interface DrainParts {
+  readonly environment: Environment
+  readonly shutdown: Shutdown
+  readonly guests: Guests
+  /** Marks this node as draining in membership. */
+  announce(): void
 }
-
-/** The parts of `MessagingService` that a drain uses. */
-interface Drained {
-  readonly busy: number
-  readonly work: WorkDrain
-  readonly states: StateRegistry
-  drain(): void
-}
-
-type DrainedJobs = Pick<JobsPort, 'hasDueJobs' | 'pending' | 'handOff'>
 
 export const drainDeadlineMsDefault = 30_000
 
-const pollIntervalMs = 20
+/** How long the program gets to react to a drain, before the guests log what delays it. */
+const slowMs = 1_000
 
 /** How long jobs that were sent just before the drain may still start on this node. */
 const lastStartsMs = 500
@@ -64,97 +51,96 @@ const lastHandoffMs = 2_000
 export class DrainRun {
   /** Resolves when the node has closed or the drain is called off. */
   readonly ended: Promise<unknown>
-  readonly #messaging: Drained
-  readonly #jobs: DrainedJobs
-  readonly #environment: Environment
-  readonly #announce: () => void
+  readonly #parts: DrainParts
   readonly #terms: DrainTerms
   readonly #startedMs: number
   readonly #inFlightAtStart: number
   readonly #droppedAtStart: number
+  #ownCallsSinceMs = Infinity
   #hasWarned = false
 
-  /** @param announce marks this node as draining in membership */
-  constructor(
-    messaging: Drained,
-    jobs: DrainedJobs,
-    environment: Environment,
-    announce: () => void,
-    terms: DrainTerms,
-  ) {
-    this.#messaging = messaging
-    this.#jobs = jobs
-    this.#environment = environment
-    this.#announce = announce
+  constructor(parts: DrainParts, terms: DrainTerms) {
+    this.#parts = parts
     this.#terms = terms
-    this.#startedMs = environment.scheduler.nowMs()
-    this.#inFlightAtStart = messaging.busy
-    this.#droppedAtStart = messaging.work.dropped
+    this.#startedMs = parts.environment.scheduler.nowMs()
+    this.#inFlightAtStart = parts.shutdown.busy
+    this.#droppedAtStart = this.#dropped
     const undone = new Promise((resolve) => terms.undone.addEventListener('abort', resolve))
     this.ended = Promise.race([terms.closed, undone])
+    void this.ended.then(() => parts.environment.idleWatch.notify())
   }
 
   readonly leftMs = (): number =>
-    Math.ceil(this.#terms.deadlineMs - (this.#environment.scheduler.nowMs() - this.#startedMs))
+    Math.ceil(this.#startedMs + this.#terms.deadlineMs - this.#parts.environment.scheduler.nowMs())
 
-  /** Polls until the condition is false or the drain is over. */
-  async waitWhile(isWaiting: () => boolean): Promise<void> {
-    while (isWaiting() && !this.#isOver()) await this.#pause(pollIntervalMs)
+  /** Resolves when the condition is false, the drain is over, or only `spareMs` of it are left. */
+  waitWhile(isWaiting: () => boolean, spareMs = 0): Promise<void> {
+    const leftMs = (): number => (this.#isOver() ? 0 : this.leftMs() - spareMs)
+    return this.#parts.environment.idleWatch.waitWhile(isWaiting, leftMs)
   }
 
-  /** Tells the peers, and finishes or hands off all work. Returns a function that reports on the drain so far. */
-  async finishWork(others: Participants): Promise<() => DrainReport> {
-    const messaging = this.#messaging
-    const { work, states } = messaging
-    const { scheduler, options } = this.#environment
+  /**
+   * Tells the peers, and finishes or hands off all work. Returns a function that reports on the drain so far.
+   *
+   * @param willClose whether the node closes after this drain
+   * @param announced called once the peers have been told
+   */
+  async finishWork(willClose: () => boolean, announced?: () => void): Promise<() => DrainReport> {
+    const { environment, shutdown, guests, announce } = this.#parts
+    const { scheduler, options } = environment
     const { deadlineMs, undone } = this.#terms
-    const startsEndMs = scheduler.nowMs() + Math.min(lastStartsMs, deadlineMs / 4)
-    if (this.#jobs.hasDueJobs())
-      await this.waitWhile(() => this.#jobs.hasDueJobs() && scheduler.nowMs() < startsEndMs)
-    const reportHandover = states.watchHandover()
-    this.#announce()
-    if (!this.#terms.isClosing()) work.announce(this.leftMs())
-    others.announced?.()
-    this.#environment.keyed.moving?.copies.review()
+    const startsMs = Math.min(lastStartsMs, deadlineMs / 4)
+    if (guests.has('queue'))
+      await this.waitWhile(() => guests.has('queue'), this.leftMs() - startsMs)
+    const reportOfGuests = guests.watchDrain()
+    announce()
+    if (!this.#terms.isClosing()) shutdown.announce(this.leftMs())
+    announced?.()
+    guests.drain('announced')
 
-    const holdsLocks = (): boolean => others.holdsLocks?.() === true
-    const owesKeys = (): boolean => this.#environment.keyed.moving?.copies.review() === true
-    const isBusy = (): boolean => messaging.busy > 0 || states.isBusy || holdsLocks()
-    const awaitsPeers = (): boolean =>
-      !undone.aborted && work.review(holdsLocks(), others.isShutdown())
-    const finishCalls = (spareMs: number): Promise<void> =>
-      this.waitWhile(() => {
-        const isWaiting = (awaitsPeers() || isBusy()) && this.leftMs() > spareMs
-        if (!isWaiting || this.#isOver()) return isWaiting
-        others.waiting?.()
-        if (!holdsLocks() && !states.isBusy) this.#warnOfOwnCalls()
-        return true
-      })
-    const backlogMoved = this.#handOff(false)
-    await this.#pause(options.drainNoticeMs)
-    if (!undone.aborted && !this.#terms.isClosing()) messaging.drain()
+    const slowAtMs = scheduler.nowMs() + Math.min(slowMs, this.leftMs() / 2)
+    const isBusy = (): boolean =>
+      shutdown.busy > 0 || guests.has('program') || guests.has('handover')
+    const awaitsPeers = (): boolean => !undone.aborted && shutdown.review(willClose())
+    // All parts are read at one moment, because one may start work in another as it ends.
+    const hasCalls = (): boolean => {
+      const isWaiting = awaitsPeers() || isBusy()
+      if (!isWaiting || this.#isOver()) return isWaiting
+      if (scheduler.nowMs() >= slowAtMs) guests.drain('slow')
+      this.#warnOfOwnCalls()
+      return true
+    }
+    const backlogMoved = this.#handOff('backlog')
+    await within(scheduler, Math.max(0, Math.min(options.drainNoticeMs, this.leftMs())), this.ended)
+    if (!undone.aborted && !this.#terms.isClosing()) shutdown.cutOff()
     await backlogMoved
-    await finishCalls(Math.min(lastHandoffMs, deadlineMs / 4))
+    await this.waitWhile(hasCalls, Math.min(lastHandoffMs, deadlineMs / 4))
     // This moves the jobs that handlers have sent meanwhile, and those that will outlast the deadline.
-    if (!undone.aborted) await this.#handOff(true)
-    await finishCalls(0)
-    const inFlightAtEnd = messaging.busy
+    if (!undone.aborted) await this.#handOff('running')
+    await this.waitWhile(hasCalls)
+    const inFlightAtEnd = shutdown.busy
     const hasFinished = !isBusy()
-    if (!undone.aborted) work.finish()
+    if (!undone.aborted) shutdown.finish()
     // Peers get their last replies, and those that are still finishing take over this node's keys.
-    await this.waitWhile(() => awaitsPeers() || states.isBusy || owesKeys())
+    await this.waitWhile(() => awaitsPeers() || guests.has('handover'))
 
-    const { lost, remaining } = reportHandover()
-    const hasDropped = lost > 0 || work.dropped > this.#droppedAtStart
-    const complete = hasFinished && !hasDropped && !owesKeys() && !undone.aborted
+    const { isComplete, stateLost, stored } = reportOfGuests()
+    const hasDropped = this.#dropped > this.#droppedAtStart
+    const complete = hasFinished && isComplete && !hasDropped && !undone.aborted
     return () => ({
       complete,
       durationMs: scheduler.nowMs() - this.#startedMs,
       inFlightAtStart: this.#inFlightAtStart,
       inFlightAtEnd,
-      stored: this.#jobs.pending(),
-      stateLost: lost + remaining,
+      stored: stored(),
+      stateLost,
     })
+  }
+
+  /** The number of messages that this node has dropped, or has made their senders drop by draining. */
+  get #dropped(): number {
+    const { drops, drain } = this.#parts.environment
+    return drops.total + drain.refused
   }
 
   readonly #isOver = (): boolean =>
@@ -162,30 +148,27 @@ export class DrainRun {
 
   /** A draining node still serves its program, so a timer whose calls overlap keeps it busy until the deadline. */
   #warnOfOwnCalls(): void {
-    const { scheduler, drain, logger } = this.#environment
-    if (this.#hasWarned || scheduler.nowMs() < drain.halfwayMs) return
-    const count = this.#messaging.work.ownCalls
-    if (count === 0) return
+    const { environment, shutdown, guests } = this.#parts
+    const { scheduler, drain, logger } = environment
+    const nowMs = scheduler.nowMs()
+    if (this.#hasWarned || nowMs < drain.halfwayMs) return
+    const count = guests.has('handover') ? 0 : shutdown.ownCalls
+    // The last calls of a handler outlast it by a moment.
+    this.#ownCallsSinceMs = count === 0 ? Infinity : Math.min(this.#ownCallsSinceMs, nowMs)
+    if (nowMs - this.#ownCallsSinceMs < idleTickMs) return
     this.#hasWarned = true
     const calls = count === 1 ? '1 call' : `${count} calls`
     const message = `the drain is still waiting for ${calls} that this node has made; if a timer or loop keeps making calls, pause it unless node.readiness().status is "ok"`
     logger.warn({ event: 'drain.own_calls', count }, message)
   }
 
-  async #pause(ms: number): Promise<void> {
-    const { promise, resolve } = Promise.withResolvers<void>()
-    const delayMs = Math.max(0, Math.min(ms, this.leftMs()))
-    const timer = this.#environment.scheduler.after(delayMs, resolve)
-    await Promise.race([promise, this.ended])
-    timer.cancel()
-  }
-
-  async #handOff(includesRunning: boolean): Promise<void> {
-    const handoff = this.#jobs
-      .handOff(this.#isOver, includesRunning, this.leftMs)
+  async #handOff(name: 'backlog' | 'running'): Promise<void> {
+    const { guests, environment } = this.#parts
+    const handoff = guests
+      .leave({ name, isOver: this.#isOver, leftMs: this.leftMs })
       .catch((error: unknown) => {
         const fields = { event: 'store.failed', ...errorFields(error) }
-        this.#environment.logger.error(fields, 'could not hand off jobs to another node')
+        environment.logger.error(fields, 'could not hand off jobs to another node')
       })
     await Promise.race([handoff, this.#terms.closed])
   }

@@ -1,7 +1,7 @@
 /** Messaging's one port for messages with a `guarantee`. `@nodosum/jobs` implements it. */
 
-import type { ApplicationId, NodeId } from '@nodosum/kernel'
-import type { TableSizes } from '@nodosum/kernel/internal'
+import type { ApplicationId } from '@nodosum/kernel'
+import type { Guest, TableSizes } from '@nodosum/kernel/internal'
 import { invalid, refusal } from '../base/failure.ts'
 import type { ClusterLimits } from '../base/job-options.ts'
 import type { OutboxPort } from '../base/outbox-port.ts'
@@ -14,35 +14,15 @@ export interface JobsPort {
   readonly outbox: OutboxPort
   readonly calls: EnqueuePort
   readonly receiver: JobBridge
-  /** Whether this node is about to start or settle jobs. */
-  hasDueJobs(): boolean
-  /** Returns the number of jobs in the store. */
-  pending(): number
+  /** The part of jobs in a drain and a close. */
+  readonly guest: Guest
   /** Returns the applications that this node announces for its store. */
   announced(): readonly ApplicationId[]
   /** Called when an application's handlers are registered, before it is announced. */
   limit(application: ApplicationId, limits: ClusterLimits): void
   /** Looks for stored jobs now, rather than at the next poll. */
   wake(): void
-  workersChanged(): void
-  memberGone(): void
-  sessionLost(peer: NodeId): void
   countTables(tables: TableSizes): void
-  /** Tells running jobs of the drain. */
-  drain(): void
-  undrain(): void
-  /**
-   * Hands stored jobs off to other nodes, and stops accepting handoffs. Resolves when no jobs are left, no node
-   * accepts them, or `isOver` returns true.
-   *
-   * @param includesRunning also hands off the jobs that are running, without interrupting them
-   * @param leftMs returns the time until the deadline, which decides how long a slow receiver may take
-   */
-  handOff(isOver: () => boolean, includesRunning: boolean, leftMs?: () => number): Promise<void>
-  /** Claims no more jobs, and rejects new calls. */
-  stop(error: Error): void
-  /** Closes the store, after `stop` and once the sessions have ended. */
-  close(): Promise<void>
 }
 
 const remedy = 'call openJobs() of @nodosum/jobs right after opening messaging'
@@ -53,7 +33,7 @@ function rejectCall(): Promise<never> {
 
 function ignore(): void {}
 
-const noJobs: JobsPort = {
+const noJobs: Omit<JobsPort, 'guest'> = {
   outbox: {
     ...{ hasStore: false, binder: null },
     ...{ open: rejectCall, firstTime: rejectCall, firstTimeOfKey: rejectCall },
@@ -75,18 +55,15 @@ const noJobs: JobsPort = {
     timeLeftMs: () => null,
     contextOfPlain: () => null,
   }),
-  hasDueJobs: () => false,
-  pending: () => 0,
   announced: () => [],
-  ...{ limit: ignore, wake: ignore, workersChanged: ignore, memberGone: ignore },
-  ...{ sessionLost: ignore, countTables: ignore, drain: ignore, undrain: ignore, stop: ignore },
-  handOff: () => Promise.resolve(),
-  close: () => Promise.resolve(),
+  limit: ignore,
+  wake: ignore,
+  countTables: ignore,
 }
 
 /** Holds the port for the parts of messaging, which are built before jobs attach, if they ever do. */
 export class JobsSlot implements OutboxPort {
-  port: JobsPort = noJobs
+  port: typeof noJobs = noJobs
 
   get isAttached(): boolean {
     return this.port !== noJobs

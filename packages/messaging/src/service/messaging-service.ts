@@ -9,6 +9,7 @@ import { PayloadCodec } from '@nodosum/kernel/codec'
 import {
   callListener,
   errorFields,
+  type MemberSource,
   parseApplicationId,
   type TableSizes,
 } from '@nodosum/kernel/internal'
@@ -55,9 +56,9 @@ import { topicsApplication } from '../wire/topics-application.ts'
 import { ApplicationTable } from './application-table.ts'
 import type { MessagingDependencies } from './dependencies.ts'
 import { type DrainReport, DrainRun, type DrainTerms, drainDeadlineMsDefault } from './drain-run.ts'
+import { Guests } from './guests.ts'
 import { type JobsPort, JobsSlot } from './jobs-port.ts'
 import { Shutdown } from './shutdown.ts'
-import { WorkDrain } from './work-drain.ts'
 
 const drainOptions = new Map([['deadlineMs', callDuration(0)]])
 
@@ -84,8 +85,10 @@ export class MessagingService {
   readonly topics: LazyTopics
   /** @internal */
   readonly states: StateRegistry
-  /** The steps of a drain that membership announces. @internal */
-  readonly work: WorkDrain
+  /** The parts that drain and close with messaging. @internal */
+  readonly guests: Guests
+  /** @internal */
+  readonly shutdown: Shutdown
   /** What `@nodosum/jobs` builds on. @internal */
   readonly jobsHost: JobsHost
   /** @internal */
@@ -95,7 +98,6 @@ export class MessagingService {
   readonly #options: MessagingOptions
   readonly #links: PeerLinks
   readonly #applications: ApplicationTable
-  readonly #shutdown: Shutdown
   readonly #cluster: StateCluster | undefined
   #announced: string | null = ''
   #tracer: Tracing | null = null
@@ -164,7 +166,6 @@ export class MessagingService {
       isAlwaysPublisher: options.hasManualClock,
       handlersOf: (id) => this.#applications.register(id).handlers,
     })
-    this.work = new WorkDrain(this.#environment, this.#links, this.#applications, this.topics.drain)
     const { membership } = options
     this.#cluster = membership
       ? {
@@ -174,17 +175,6 @@ export class MessagingService {
           announceDrain: () => membership.drain(),
         }
       : options.cluster
-    if (this.#cluster !== undefined && directory.client === undefined) {
-      const { keyed, waits } = this.#environment
-      const channel = this.#applications.keyChannel.application
-      keyed.moving = new MovingKeys({
-        ...context,
-        waits,
-        channel,
-        own: keyed.calls,
-        cluster: this.#cluster,
-      })
-    }
     this.states = new StateRegistry({
       environment: this.#environment,
       cluster: this.#cluster,
@@ -192,11 +182,17 @@ export class MessagingService {
       channel: (id) => this.application(id),
       methodsOf: (id) => this.methodsOf(id),
     })
-    this.#shutdown = new Shutdown({
-      ...{ environment: this.#environment, links: this.#links, applications: this.#applications },
-      ...{ jobs: this.#jobs, topics: this.topics, states: this.states },
-      work: this.work,
-    })
+    this.guests = new Guests(this.#environment.idleWatch)
+    this.guests.add(this.states)
+    this.guests.add(this.topics)
+    if (this.#cluster !== undefined && directory.client === undefined) {
+      const { keyed } = this.#environment
+      const channel = this.#applications.keyChannel.application
+      const cluster = this.#cluster
+      keyed.moving = new MovingKeys({ ...this.#environment, channel, own: keyed.calls, cluster })
+      this.guests.add(keyed.moving)
+    }
+    this.shutdown = new Shutdown(this.#environment, this.#links, this.#applications, this.guests)
     this.jobsHost = {
       ...{ context, environment: this.#environment, links: this.#links, sessions, isControl },
       applications: this.#applications,
@@ -204,6 +200,7 @@ export class MessagingService {
       attach: (port) => {
         if (this.#jobs.isAttached) throw invalid('jobs are already open on this messaging service')
         this.#jobs.port = port
+        this.guests.add(port.guest)
       },
     }
     this.#connectLinks()
@@ -230,7 +227,7 @@ export class MessagingService {
         )
       },
       peerDraining: (peer, isDraining) => {
-        if (this.#shutdown.isClosing) return
+        if (this.shutdown.isClosing) return
         if (isDraining) this.memberDraining(peer)
         else this.memberAppeared(peer)
       },
@@ -286,7 +283,7 @@ export class MessagingService {
 
   /** Call this when `directory.servers` may decide differently. The applications are announced again. @internal */
   serversChanged(): void {
-    if (this.#shutdown.isClosing) return
+    if (this.shutdown.isClosing) return
     this.#announced = null
     this.#announce()
   }
@@ -320,9 +317,24 @@ export class MessagingService {
   joined(): void {
     const { directory, self } = this.#environment
     directory.joined?.()
-    this.#environment.keyed.moving?.owners.unsettle()
+    this.guests.memberChanged({ kind: 'joined' })
     this.memberAppeared(self)
-    this.topics.membersChanged()
+  }
+
+  /** Subscribes to membership. Call it after the layers below have subscribed. @internal */
+  follow(membership: MemberSource): void {
+    const { guests } = this
+    membership.watch({
+      changed: ({ member }) => {
+        if (member.state === 'alive') this.memberAppeared(member.nodeId)
+        if (member.state === 'draining') this.memberDraining(member.nodeId)
+        guests.memberChanged({ kind: 'changed', member })
+      },
+      departed: ({ nodeId }) => this.memberGone(nodeId),
+      ended: ({ nodeId, bootId }) => guests.memberChanged({ kind: 'ended', node: nodeId, bootId }),
+      witnessed: () => guests.memberChanged({ kind: 'witnessed' }),
+      returned: () => guests.memberChanged({ kind: 'returned' }),
+    })
   }
 
   /**
@@ -335,22 +347,19 @@ export class MessagingService {
       handlers.policy.forgetRoutes(peer)
     }
     this.#environment.missing.prune()
-    this.#environment.keyed.moving?.memberChanged(peer)
-    this.#jobs.port.workersChanged()
+    this.guests.memberChanged({ kind: 'ready', node: peer })
   }
 
   /** Call this when a member is draining, so that it is notified of missed broadcasts if it returns. */
   memberDraining(peer: NodeId): void {
     for (const { application } of this.#applications.values()) application.memberDraining(peer)
-    this.#environment.keyed.moving?.memberChanged(peer)
+    this.guests.memberChanged({ kind: 'draining', node: peer })
   }
 
   /** Call this when a member has ended for good, so that its circuit breakers and error budgets end too. */
   memberGone(peer: NodeId): void {
-    this.#jobs.port.memberGone()
     const isListed = this.#environment.directory.bootId?.(peer) !== undefined
     if (!isListed) this.#environment.drain.forget(peer)
-    this.#environment.keyed.moving?.memberGone(peer)
     for (const { application, handlers } of this.#applications.all) {
       handlers.policy.breakers.delete(peer)
       handlers.policy.forgetRoutes(peer)
@@ -358,6 +367,7 @@ export class MessagingService {
       application.memberDraining(peer)
       if (!isListed) application.memberForgotten(peer)
     }
+    this.guests.memberChanged({ kind: 'gone', node: peer })
   }
 
   /** Adopts a new session. Call this before any frame arrives on it. */
@@ -482,11 +492,7 @@ export class MessagingService {
 
   /** The number of outgoing calls in flight plus user handlers running on this node. At least 1 while messages or jobs wait. */
   get busy(): number {
-    return (
-      this.#links.inFlight + this.#applications.busy + this.topics.drain.unfinished ||
-      this.#links.backlogs ||
-      Number(this.#jobs.port.hasDueJobs())
-    )
+    return this.shutdown.busy
   }
 
   /**
@@ -500,27 +506,22 @@ export class MessagingService {
   ): Promise<DrainReport> {
     checkCallOptions('messaging.finishWork(options)', options, drainOptions)
     const { deadlineMs = drainDeadlineMsDefault } = options
-    this.topics.drain.exemptCaller()
-    this.topics.drain.setDeadline(deadlineMs)
+    this.shutdown.requested(deadlineMs)
     const run = this.beginDrain({
       deadlineMs,
-      closed: this.#shutdown.closing,
-      isClosing: () => this.#shutdown.isClosing,
+      closed: this.shutdown.closing,
+      isClosing: () => this.shutdown.isClosing,
       undone: new AbortController().signal,
     })
-    const report = await inRootContext(() => run.finishWork({ isShutdown: () => true }))
+    const report = await inRootContext(() => run.finishWork(() => true))
     return report()
   }
 
   /** Starts the clock of a drain in which other layers take part. @internal */
   beginDrain(terms: DrainTerms): DrainRun {
-    const { port } = this.#jobs
-    const handOff: JobsPort['handOff'] = (...handoff) => {
-      this.#shutdown.drainJobs()
-      return port.handOff(...handoff)
-    }
+    const { shutdown, guests } = this
     const announce = (): void => this.#cluster?.announceDrain()
-    return new DrainRun(this, { ...port, handOff }, this.#environment, announce, terms)
+    return new DrainRun({ environment: this.#environment, shutdown, guests, announce }, terms)
   }
 
   /**
@@ -528,17 +529,17 @@ export class MessagingService {
    * internal applications.
    */
   drain(): void {
-    this.#shutdown.drain()
+    this.shutdown.cutOff()
   }
 
   /** Accepts work again. Call it only after a handoff of jobs has ended. @throws `SHUT_DOWN` */
   undrain(): void {
-    this.#shutdown.undrain()
+    this.shutdown.undrain()
   }
 
   /** Hands over state per key and idempotency keys, and signs off from topics. Call it while this node is still a member. */
   leave(): Promise<void> {
-    return this.#shutdown.leave()
+    return this.shutdown.leave()
   }
 
   /**
@@ -547,13 +548,13 @@ export class MessagingService {
    * and incoming calls are rejected with `PEER_DRAINING`.
    */
   close(): Promise<void> {
-    return this.#shutdown.close()
+    return this.shutdown.close()
   }
 
   /** Call this after `close`, once the sessions have ended. It closes the jobs' store, which has recorded the last outcomes. */
   finishClose(): Promise<void> {
     this.#environment.drops.close()
-    return this.#jobs.port.close()
+    return this.guests.leave({ name: 'disconnected' })
   }
 
   #announce(): void {
@@ -566,17 +567,15 @@ export class MessagingService {
     if (text === this.#announced) return
     this.#announced = text
     this.#environment.directory.announce(running)
-    this.#environment.keyed.moving?.owners.unsettle()
-    this.#jobs.port.workersChanged()
+    this.guests.memberChanged({ kind: 'applications' })
   }
 
   /** Makes queued sends try another session. `PeerLink` settles the calls that were already sent. */
   #sessionLost(peer: NodeId): void {
     this.#environment.scheduler.immediate(() => {
-      if (this.#shutdown.isClosing) return
+      if (this.shutdown.isClosing) return
       for (const { application } of this.#applications.all) application.sessionLost(peer)
-      this.#jobs.port.sessionLost(peer)
-      this.topics.service?.feeds.sessionLost(peer)
+      this.guests.memberChanged({ kind: 'sessionLost', node: peer })
     })
   }
 }

@@ -1,5 +1,5 @@
 import { type Clock, type ErrorCode, NodosumError } from '@nodosum/kernel'
-import { isThenable } from '@nodosum/kernel/internal'
+import { type IdleWatch, isThenable } from '@nodosum/kernel/internal'
 import { type AsyncScope, captureScope } from '../base/async-scope.ts'
 import type { Entry, EntryTable } from './entry-table.ts'
 import type { StateCounters, StateEntry } from './types.ts'
@@ -48,6 +48,7 @@ interface KeyCallsDependencies {
   readonly application: string
   readonly table: EntryTable
   readonly counters: StateCounters
+  readonly idleWatch: IdleWatch
   readonly clock: Clock
   readonly source: ValueSource
   status(key: string): KeyStatus
@@ -246,6 +247,7 @@ export class KeyCalls {
       this.#discard(entry, error)
     }
     table.unlock(entry)
+    this.#deps.idleWatch.notify()
   }
 
   #discard(entry: Entry, error: unknown): void {

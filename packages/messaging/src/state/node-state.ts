@@ -1,6 +1,5 @@
 import type { HealthProblem, NodeId, TimerHandle } from '@nodosum/kernel'
 import type { TableSizes } from '@nodosum/kernel/internal'
-import { sleep } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node/internal'
 import { checkFunction } from '@nodosum/kernel/options/internal'
 import { requestProblemTitles, stuckJobsTitle } from '../base/problem-titles.ts'
@@ -37,7 +36,6 @@ const tickMs = 200
 const sweepMax = 5_000
 /** How long `close` waits without progress of the handover. A drain has its own deadline. */
 const closeTimeoutMs = 5_000
-const closePollMs = 10
 
 /** The state of one application on one node. */
 export class NodeState implements OpenState {
@@ -69,7 +67,7 @@ export class NodeState implements OpenState {
   constructor(definition: object, options: KeyedStateOptions<unknown>, host: StateHost) {
     const {
       application,
-      environment: { scheduler, logger },
+      environment: { scheduler, logger, idleWatch },
     } = host
     if (options.onlyCallersOwn) host.environment.directory.servers?.limitToCallers(application)
     const counters = this.#counters
@@ -89,7 +87,10 @@ export class NodeState implements OpenState {
       handover,
       checkAbsence,
       checkPeerView: (view) => this.#staleness.checkPeerView(view),
-      claimed: () => this.#calls.review(),
+      claimed: () => {
+        this.#calls.review()
+        idleWatch.notify()
+      },
     })
     const discarded = new DiscardLog(application, logger, scheduler).report
     this.definition = definition
@@ -108,6 +109,7 @@ export class NodeState implements OpenState {
     })
     this.#calls = new KeyCalls({
       ...{ application, table, counters, checkAbsence, clock: scheduler, source },
+      idleWatch,
       status: (key) => this.#status(key),
       isInDoubt: () => claims.isInDoubt,
       obstacle: (key) => claims.obstacle(key),
@@ -247,13 +249,8 @@ export class NodeState implements OpenState {
   }
 
   async handOver(): Promise<void> {
-    const { scheduler } = this.#host.environment
-    let untilMs = scheduler.nowMs() + closeTimeoutMs
-    while (this.isBusy && scheduler.nowMs() < untilMs) {
-      const { size } = this.#table
-      await sleep(scheduler, closePollMs)
-      if (this.#table.size < size) untilMs = scheduler.nowMs() + closeTimeoutMs
-    }
+    const pending = (): number => (this.isBusy ? this.#table.size + 1 : 0)
+    await this.#host.environment.idleWatch.waitWhileFalling(pending, closeTimeoutMs)
     if (this.isBusy)
       this.#handover.lose(this.#table.size, `close() made no progress for ${closeTimeoutMs} ms`)
   }

@@ -1,16 +1,16 @@
 import type { HealthProblem } from '@nodosum/kernel'
-import { parseApplicationId, type TableSizes } from '@nodosum/kernel/internal'
+import {
+  type Guest,
+  type GuestReport,
+  type GuestWork,
+  type LeaveStep,
+  type MemberNews,
+  parseApplicationId,
+  type TableSizes,
+} from '@nodosum/kernel/internal'
 import { invalid } from '../base/failure.ts'
 import { isKeyedState, openState } from '../base/state-brand.ts'
-import type {
-  HandoverResult,
-  KeyedState,
-  LocalState,
-  OpenState,
-  StateHost,
-  StateMember,
-  StateStats,
-} from './types.ts'
+import type { KeyedState, LocalState, OpenState, StateHost, StateStats } from './types.ts'
 
 interface StateFactory {
   /** @param node identifies the node in the contexts of its handlers */
@@ -29,7 +29,8 @@ interface StateDependencies extends Pick<StateHost, 'environment' | 'channel'> {
 }
 
 /** The state per key of a node's applications. Each definition brings the code, so other nodes load none. */
-export class StateRegistry {
+export class StateRegistry implements Guest {
+  readonly inFlight = 0
   /** Bounded by `applicationsMax`, because each state registers a channel. */
   readonly #states = new Map<string, OpenState>()
   readonly #deps: StateDependencies
@@ -63,14 +64,17 @@ export class StateRegistry {
     return [...this.#states.keys()]
   }
 
-  get isBusy(): boolean {
-    return [...this.#states.values()].some((state) => state.isBusy)
+  has(work: GuestWork): boolean {
+    return work === 'handover' && this.#states.values().some((state) => state.isBusy)
   }
 
-  /** Call this after the directory shows the change. */
-  memberChanged(member: StateMember): void {
-    for (const state of this.#states.values()) state.memberChanged(member)
+  memberChanged(news: MemberNews): void {
+    if (news.kind !== 'changed') return
+    for (const state of this.#states.values()) state.memberChanged(news.member)
   }
+
+  /** The next owners pull the entries when they learn of the drain. */
+  drain(): void {}
 
   stats(): Record<string, StateStats> {
     return Object.fromEntries([...this.#states].map(([id, state]) => [id, state.stats()]))
@@ -84,8 +88,7 @@ export class StateRegistry {
     for (const state of this.#states.values()) state.countTables(tables)
   }
 
-  /** Call this when a drain starts. The returned function logs and sums up its losses at the end. */
-  watchHandover(): () => HandoverResult {
+  watchDrain(): () => Partial<GuestReport> {
     const watches = [...this.#states].map(([id, state]) => [id, state.watchHandover()] as const)
     return () => {
       const total = { lost: 0, remaining: 0 }
@@ -99,13 +102,14 @@ export class StateRegistry {
           `the drain could not hand over ${lost} entries of ${application}; their new owners load them again`,
         )
       }
-      return total
+      return { isComplete: total.lost === 0, stateLost: total.lost + total.remaining }
     }
   }
 
   /** Lets the peers take this node's keys, if necessary, and closes. */
-  async leave(): Promise<void> {
-    if (this.isBusy) {
+  async leave({ name }: LeaveStep): Promise<void> {
+    if (name !== 'handOver') return
+    if (this.has('handover')) {
       this.#deps.cluster?.announceDrain()
       await Promise.all([...this.#states.values()].map((state) => state.handOver()))
     }

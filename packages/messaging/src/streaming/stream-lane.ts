@@ -44,7 +44,7 @@ type StreamOutcome = 'delivered' | 'rejected' | 'unknown'
 
 type StreamLaneDependencies = AdmissionDependencies &
   StreamProducerDependencies &
-  Pick<Environment, 'outbox' | 'options' | 'tracing'>
+  Pick<Environment, 'outbox' | 'options' | 'idleWatch' | 'tracing'>
 
 /**
  * The streaming replies of one application over one session, in both directions. Each end sends its requests,
@@ -178,6 +178,7 @@ export class StreamLane {
       grant: (items, bytes) => this.#sendVarints(messageFrame.more, sequence, items, bytes),
       stopped: () => {
         this.#consumers.delete(sequence)
+        this.#deps.idleWatch.notify()
         if (!consumer.hasStarted) this.#countOutcome('unknown')
         this.#sendVarints(messageFrame.stop, sequence)
       },
@@ -311,6 +312,7 @@ export class StreamLane {
     const consumer = this.#consumers.get(sequence)
     if (consumer === undefined) return
     this.#consumers.delete(sequence)
+    this.#deps.idleWatch.notify()
     if (!consumer.hasStarted) this.#countOutcome(outcome)
     consumer.ended(error)
   }

@@ -46,7 +46,7 @@ export class Feed {
   constructor(peer: Peer, contract: Topic['handlers'], deps: FeedDependencies) {
     const { environment, channel } = deps
     const { application, traffic } = channel.handlers
-    const { scheduler, waits, memory } = environment
+    const { scheduler, waits, idleWatch, memory } = environment
     this.peer = peer
     this.#contract = contract
     this.#deps = deps
@@ -60,7 +60,14 @@ export class Feed {
     } as const
     const lane = new PeerLane(peer.nodeId, identity, links, environment)
     const directory = { isPresent: () => this.#closed === null, bootId: () => peer.bootId }
-    const queueDeps = { scheduler, waits, memory, directory, broadcasts: deps.confirmedBudget }
+    const queueDeps = {
+      scheduler,
+      waits,
+      idleWatch,
+      memory,
+      directory,
+      broadcasts: deps.confirmedBudget,
+    }
     this.lane = lane
     this.confirmed = new BroadcastQueue(lane, channel.handlers, links, queueDeps, () =>
       scheduler.nowMs(),

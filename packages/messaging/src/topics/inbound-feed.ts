@@ -253,6 +253,7 @@ export class InboundFeed {
   readonly #resume = (): void => {
     this.#burstBytes = 0
     this.#subscriber.paused.delete(this)
+    this.#environment.idleWatch.notify()
     this.#routing?.stubs.passed()
     if (!this.#isClosed) this.#lane.resume()
   }

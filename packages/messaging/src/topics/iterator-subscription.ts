@@ -58,6 +58,7 @@ export class IteratorSubscription extends BaseSubscription implements Subscripti
       return Promise.resolve(this.#take(delivery))
     }
     this.#unread = null
+    this.owner.environment.idleWatch.notify()
     if (!this.isClosed) {
       return new Promise((resolve) => {
         if (this.#readers === null) this.#readers = [resolve]

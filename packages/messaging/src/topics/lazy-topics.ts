@@ -1,4 +1,5 @@
 import { type HealthCheck, type NodeId, NodosumError } from '@nodosum/kernel'
+import type { DrainStep, Guest, GuestWork, LeaveStep, MemberNews } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node/internal'
 import { checkContractCall } from '../base/call-checks.ts'
 import { copiedOptions } from '../base/copied-options.ts'
@@ -20,10 +21,10 @@ export async function loadTopics(): Promise<void> {
 }
 
 /** Loads and starts topics when this node or a peer first uses them. */
-export class LazyTopics {
+export class LazyTopics implements Guest {
   /** Null until first use. */
   service: TopicService | null = null
-  readonly drain: TopicDrain
+  readonly #drain: TopicDrain
   readonly #deps: TopicDependencies
   #loading: Promise<void> | null = null
   /** Memory held by the calls that wait for the code. While there are any, new calls queue behind them. */
@@ -34,7 +35,7 @@ export class LazyTopics {
 
   constructor(deps: TopicDependencies) {
     this.#deps = deps
-    this.drain = new TopicDrain(deps.environment, () => this.service?.subscriber.cutOff() ?? [])
+    this.#drain = new TopicDrain(deps.environment, () => this.service?.subscriber.cutOff() ?? [])
     deps.channel.application.onRequest((status, context) =>
       this.#call(0, (service) => service.respond(status, context)),
     )
@@ -73,19 +74,24 @@ export class LazyTopics {
     return this.service?.subscribers(topic) ?? []
   }
 
-  /** Call this after the directory has changed. */
-  membersChanged(): void {
-    this.service?.peers.refresh()
+  get inFlight(): number {
+    return this.#drain.unfinished
   }
 
-  /** Call this when the port of a failed member refuses connections. */
-  memberExited(peer: NodeId, bootId: string): void {
-    this.service?.peers.exited(peer, bootId)
+  has(work: GuestWork): boolean {
+    return work === 'program' && this.inFlight > 0
   }
 
-  /** Call this when the cluster accepts this node again after declaring it failed. */
-  returned(): void {
-    this.service?.subscriber.reportToAll('back', this.#deps.environment.self)
+  memberChanged(news: MemberNews): void {
+    this.service?.memberChanged(news)
+  }
+
+  drain(step: DrainStep): void {
+    this.#drain.take(step)
+  }
+
+  watchDrain(): () => object {
+    return () => ({})
   }
 
   /** Returns the topics that this node has published to, with the number of messages and the time of the last. */
@@ -117,7 +123,8 @@ export class LazyTopics {
   }
 
   /** Flushes the published messages and signs off, so that this node's departure causes no gap. */
-  async leave(): Promise<void> {
+  async leave({ name }: LeaveStep): Promise<void> {
+    if (name !== 'signOff') return
     this.#isClosed = true
     if (this.service !== null || this.#waitingBytes > 0)
       await this.#call(0, (service) => service.leave())
@@ -154,7 +161,9 @@ export class LazyTopics {
 
   #start(): TopicService {
     if (!this.#mayStart) throw closed()
-    this.service = inRootContext(() => new (Service as typeof TopicService)(this.#deps, this.drain))
+    this.service = inRootContext(
+      () => new (Service as typeof TopicService)(this.#deps, this.#drain),
+    )
     return this.service
   }
 

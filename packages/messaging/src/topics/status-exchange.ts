@@ -33,6 +33,7 @@ export interface ExchangeEvents {
   overlooked(nodeId: NodeId, atMs: number): void
   /** A status or membership may have changed what is known of the peers. */
   peersChanged(): void
+  isClosed(): boolean
   /** Whether this node publishes no more and owes the peer nothing. */
   hasEnded(peer: Peer): boolean
 }
@@ -152,7 +153,7 @@ export class StatusExchange {
 
   /** Starts an exchange with each peer that needs one. */
   sync(): void {
-    for (const peer of this.#peers.all) {
+    for (const peer of this.#events.isClosed() ? [] : this.#peers.all) {
       if (!peer.isSyncing && this.#isDue(peer)) void inRootContext(() => this.#syncWith(peer))
     }
     this.#events.peersChanged()

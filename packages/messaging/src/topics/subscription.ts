@@ -152,6 +152,7 @@ export abstract class BaseSubscription implements Subscription {
     this.isClosed = true
     if (this.#signal !== undefined) removeAbortListener(this.#signal, this)
     this.#owner.remove(this)
+    this.#owner.environment.idleWatch.notify()
   }
 
   protected retain(delivery: Delivery): void {
@@ -164,6 +165,7 @@ export abstract class BaseSubscription implements Subscription {
     this.#backlog -= 1
     this.#backlogBytes -= delivery.bytes + copyOverheadBytes
     this.#owner.budget.give(delivery)
+    this.#owner.environment.idleWatch.notify()
     this.#hasProgressed = this.isBehind
     if (this.#catchUp === null || this.#exceeds(resumeShare)) return
     this.#catchUp.endWait()

@@ -1,7 +1,5 @@
-import { topicHandler } from '../base/current-handler.ts'
+import type { DrainStep } from '@nodosum/kernel/internal'
 import type { Environment } from '../environment/environment.ts'
-
-const pollMs = 20
 
 /** A subscription, or a publisher's lane in which messages wait. */
 export interface Backlog {
@@ -11,39 +9,35 @@ export interface Backlog {
 
 /**
  * The part of topics in a drain. A drained node keeps its subscriptions, so the drain waits only for the messages
- * that arrived before a cut-off. `finish` waits for the handlers of later ones when the node shuts down.
+ * that arrived before a cut-off. It also waits for the handlers of later ones when the node shuts down.
  */
 export class TopicDrain {
   /** The number of cut-offs so far. Each message carries the value at its arrival. */
   epoch = 0
-  /** Whether `finish` has begun. */
+  /** Whether the node will close, so that the drain waits for every running handler. */
   isFinishing = false
-  readonly #environment: Pick<Environment, 'scheduler'>
+  readonly #environment: Pick<Environment, 'drain' | 'idleWatch'>
   readonly #backlogs: () => Iterable<Backlog>
   /** At most one entry per subscription and lane. Null unless the node is draining or drained. */
   #awaited: Set<Backlog> | null = null
-  readonly #exempt = new WeakSet<object>()
-  #untilMs = 0
 
   /** @param backlogs is called at each cut-off */
-  constructor(environment: Pick<Environment, 'scheduler'>, backlogs: () => Iterable<Backlog>) {
+  constructor(
+    environment: Pick<Environment, 'drain' | 'idleWatch'>,
+    backlogs: () => Iterable<Backlog>,
+  ) {
     this.#environment = environment
     this.#backlogs = backlogs
   }
 
-  /** Call this in the async context of each caller of `drain()` or `close()`, who would otherwise wait for itself. */
-  exemptCaller(): void {
-    const context = topicHandler.getStore()
-    if (context !== undefined) this.#exempt.add(context)
-  }
-
-  /** Limits `finish`. Call this for each `drain()`, because a node may shut down long after its first drain. */
-  setDeadline(deadlineMs: number): void {
-    this.#untilMs = this.#environment.scheduler.nowMs() + deadlineMs
+  take(step: DrainStep): void {
+    if (step === 'undone') this.#awaited = null
+    if (step === 'quiet') this.isFinishing = true
+    if (step === 'cutOff' || step === 'quiet') this.#cutOff()
   }
 
   /** Makes `unfinished` count the messages that have arrived until now. */
-  cutOff(): void {
+  #cutOff(): void {
     this.epoch += 1
     this.#awaited = new Set()
     for (const backlog of this.#backlogs()) this.#watch(backlog)
@@ -56,27 +50,8 @@ export class TopicDrain {
     return sum
   }
 
-  undo(): void {
-    this.#awaited = null
-  }
-
-  /**
-   * Waits for the handlers that started after the cut-off, and ends the delivery to their subscriptions for good.
-   * Returns null if there are none, or if no drain has finished the earlier ones.
-   *
-   * @param hasFollowUps whether calls that they have made are still unfinished
-   */
-  finish(hasFollowUps: () => boolean = () => false): Promise<void> | null {
-    if (!this.isFinishing) {
-      if (this.#awaited === null || this.unfinished > 0) return null
-      this.isFinishing = true
-      this.cutOff()
-    }
-    return this.unfinished === 0 ? null : this.#finished(hasFollowUps)
-  }
-
   isExempt(context: object): boolean {
-    return this.#exempt.has(context)
+    return this.#environment.drain.callers.has(context)
   }
 
   /** Whether the drain waits for a running handler, whose message arrived in `epoch`. */
@@ -84,7 +59,7 @@ export class TopicDrain {
     return (this.isFinishing || epoch < this.epoch) && !this.isExempt(context)
   }
 
-  /** Whether a subscription gets no further message, so that `finish` can end while others keep publishing. */
+  /** Whether a subscription gets no further message, so that a shutdown can end while others keep publishing. */
   hasStopped(subscription: Backlog, epoch: number): boolean {
     return this.isFinishing && epoch === this.epoch && this.#awaited?.has(subscription) === true
   }
@@ -95,13 +70,8 @@ export class TopicDrain {
   }
 
   #watch(backlog: Backlog): void {
-    if (this.#awaited?.has(backlog) === false && backlog.unfinished(this) > 0)
-      this.#awaited.add(backlog)
-  }
-
-  async #finished(hasFollowUps: () => boolean): Promise<void> {
-    const { scheduler } = this.#environment
-    while ((this.unfinished > 0 || hasFollowUps()) && scheduler.nowMs() < this.#untilMs)
-      await new Promise<void>((resolve) => void scheduler.after(pollMs, resolve))
+    if (this.#awaited?.has(backlog) !== false || backlog.unfinished(this) === 0) return
+    this.#awaited.add(backlog)
+    this.#environment.idleWatch.notify()
   }
 }

@@ -1,5 +1,5 @@
 import { type HealthCheck, NodosumError } from '@nodosum/kernel'
-import type { TableSizes } from '@nodosum/kernel/internal'
+import { idleTickMs, type MemberNews, type TableSizes } from '@nodosum/kernel/internal'
 import { invalid } from '../base/failure.ts'
 import type { MessageContext } from '../contracts/handler-context.ts'
 import type { TopicMethod } from '../contracts/method.ts'
@@ -19,10 +19,8 @@ import { topicHealth } from './topic-health.ts'
 import { TopicTable } from './topic-table.ts'
 import { type Status, topicId } from './topic-wire.ts'
 
-const leavePollMs = 5
-
-/** A longer poll means that this process was paused, which must not count as the silence of its subscribers. */
-const pollMaxMs = 100
+/** A longer wait means that this process was paused, which must not count as the silence of its subscribers. */
+const waitMaxMs = 2 * idleTickMs
 
 /** Connects the parts of topics on one node. */
 export class TopicService {
@@ -55,6 +53,7 @@ export class TopicService {
       discovered: (peer) => this.publisher.sendKept(peer),
       skipped: (topic, atMs, peer) => this.subscriber.skipped(topic, atMs, peer),
       overlooked: (nodeId, atMs) => this.subscriber.overlooked(nodeId, atMs),
+      isClosed: () => this.#isClosed,
       peersChanged: () => this.#gaps.review(),
       // Closing discards the feeds, and with them the record of what is owed.
       hasEnded: (peer) =>
@@ -98,6 +97,15 @@ export class TopicService {
     return [...ids].map((id) => id.slice(0, id.indexOf('/')))
   }
 
+  memberChanged(news: MemberNews): void {
+    const { kind } = news
+    if (kind === 'changed' || kind === 'gone' || kind === 'joined' || kind === 'witnessed')
+      this.peers.refresh()
+    else if (kind === 'ended') this.peers.exited(news.node, news.bootId)
+    else if (kind === 'sessionLost') this.feeds.sessionLost(news.node)
+    else if (kind === 'returned') this.subscriber.reportToAll('back', this.#environment.self)
+  }
+
   health(): HealthCheck[] {
     const topics = [...this.topics.byId.values()]
     return topics.length === 0
@@ -115,7 +123,7 @@ export class TopicService {
    * and twice that if it would report a gap, so that a pause of a few seconds loses nothing.
    */
   async leave(): Promise<void> {
-    const { scheduler, options, waits } = this.#environment
+    const { scheduler, options, idleWatch } = this.#environment
     const isFlushed = (): boolean =>
       this.peers.all.every((peer) => !peer.isActive || this.feeds.isSettled(peer))
     const isOwing = (): boolean =>
@@ -123,16 +131,20 @@ export class TopicService {
       this.publisher.keepsMessages ||
       this.exchange.owesSignOff ||
       !isFlushed()
-    let silentMs = 0
-    const until = async (isDone: () => boolean): Promise<void> => {
-      while (!isDone() && silentMs < options.flushTimeoutMs * (isOwing() ? 2 : 1)) {
-        const [sinceMs, progress] = [scheduler.nowMs(), this.feeds.progress]
-        this.exchange.sync()
-        await waits.pause(leavePollMs, undefined)
-        if (this.feeds.progress !== progress) silentMs = 0
-        else silentMs += Math.min(scheduler.nowMs() - sinceMs, pollMaxMs)
-      }
+    let [silentMs, checkedMs, taken] = [0, scheduler.nowMs(), this.feeds.progress]
+    const leftMs = (): number => {
+      const waitedMs = Math.min(scheduler.nowMs() - checkedMs, waitMaxMs)
+      silentMs = this.feeds.progress === taken ? silentMs + waitedMs : 0
+      checkedMs = scheduler.nowMs()
+      taken = this.feeds.progress
+      return options.flushTimeoutMs * (isOwing() ? 2 : 1) - silentMs
     }
+    const until = (isDone: () => boolean): Promise<void> =>
+      idleWatch.waitWhile(() => {
+        if (this.#isClosed || isDone()) return false
+        this.exchange.sync()
+        return true
+      }, leftMs)
     this.publisher.stop(closed())
     this.feeds.stopStubs()
     await until(() => this.publisher.hasEnded && this.feeds.isSettled(this.exchange.self))

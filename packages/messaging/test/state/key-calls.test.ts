@@ -1,3 +1,4 @@
+import { IdleWatch } from '@nodosum/kernel/internal'
 import { simulatedScheduler } from '@nodosum/testkit'
 import { describe, expect, it, vi } from 'vitest'
 import { ContractError } from '../../src/contracts/contract-error.ts'
@@ -19,6 +20,7 @@ function setup(initial: KeyStatus = 'held') {
     application: 'carts',
     counters,
     table: new EntryTable(2, counters),
+    idleWatch: new IdleWatch(simulatedScheduler()),
     clock: simulatedScheduler(),
     source: new ValueSource('carts', { load, handover: false }),
     status: vi.fn(() => initial),

@@ -1,4 +1,5 @@
 import { type LogFields, silentLogger } from '@nodosum/kernel'
+import { IdleWatch } from '@nodosum/kernel/internal'
 import { type SimulatedScheduler, simulatedScheduler } from '@nodosum/testkit'
 import type { SubscribeOptions } from '../../src/contracts/topic-calls.ts'
 import type { Environment } from '../../src/environment/environment.ts'
@@ -21,6 +22,7 @@ export class FakeTopic implements SubscriptionOwner {
   readonly logged: LogFields[] = []
   readonly environment = {
     scheduler: this.scheduler,
+    idleWatch: new IdleWatch(this.scheduler),
     tracing: null,
     logger: {
       ...silentLogger,

@@ -55,6 +55,7 @@ function setup() {
   const audience = [{ report: (reason: string) => gaps.push(reason) }]
   const events = {
     topicsChanged: vi.fn(),
+    isClosed: () => false,
     keepsMessages: () => false,
     discovered: vi.fn(),
     skipped: vi.fn(),

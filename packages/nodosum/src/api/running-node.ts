@@ -431,9 +431,7 @@ export class RunningNode implements Node {
 
   async drain(options: DrainOptions = {}): Promise<DrainReport> {
     checkCallOptions('node.drain(options)', options, drainOptions)
-    const { topics } = this.#layers.messaging
-    topics.drain.exemptCaller()
-    topics.drain.setDeadline(options.deadlineMs ?? drainDeadlineMsDefault)
+    this.#layers.messaging.shutdown.requested(options.deadlineMs ?? drainDeadlineMsDefault)
     return await this.#drains.drain(options, 'program')
   }
 
@@ -442,7 +440,7 @@ export class RunningNode implements Node {
   }
 
   close(): Promise<void> {
-    this.#layers.messaging.topics.drain.exemptCaller()
+    this.#layers.messaging.shutdown.requested()
     return this.#close({ kind: 'closed', error: null })
   }
 
@@ -457,12 +455,9 @@ export class RunningNode implements Node {
   }
 
   async #shutDown(reason: CloseReason): Promise<void> {
-    const { membership, quorum, discovery, beforeLeave, cleanup, logger } = this.#layers
-    // First, because topic handlers may use locks and state.
-    const handlers = reason.kind === 'closed' ? this.#layers.messaging.work.finishTopics() : null
-    if (handlers !== null) await handlers
-    // Release locks before leaving, because voters only respond to members.
-    await quorum?.release(reason.kind === 'closed' ? undefined : 0)
+    const { membership, messaging, discovery, beforeLeave, cleanup, logger } = this.#layers
+    // Before leaving, because voters only respond to members.
+    await messaging.shutdown.release(reason.kind !== 'closed')
     const failures = reason.kind === 'closed' ? await beforeLeave.run() : []
     // Do not announce a leave after a fatal error: in an id conflict, it would evict the other process.
     if (reason.kind === 'closed') membership.leave()

@@ -12,7 +12,7 @@ const handoffMs = 1_000
 
 export type CloseHookLayers = Pick<
   Layers,
-  'config' | 'jobs' | 'quorum' | 'schedules' | 'discovery' | 'scheduler' | 'logger'
+  'config' | 'messaging' | 'schedules' | 'discovery' | 'scheduler' | 'logger'
 >
 
 interface Drain {
@@ -40,7 +40,7 @@ export async function runCloseHooks(
   drain: Drain,
 ): Promise<void> {
   if (app === undefined || !hasCloseHooks(app)) return
-  const { jobs, scheduler, logger } = layers
+  const { messaging, scheduler, logger } = layers
   const run = async (what: string, limitMs: number, work: () => unknown): Promise<void> => {
     const fields = { event: 'task.failed', task: 'server' }
     try {
@@ -63,17 +63,21 @@ export async function runCloseHooks(
     awaiting.run([...(awaiting.getStore() ?? []), drain], () => app.close()),
   )
   if (!drain.node.isClosing())
-    await run('the handoff of the last jobs', handoffMs, () => jobs.jobShutdown.handOff(handoffMs))
+    await run('the handoff of the last jobs', handoffMs, () =>
+      messaging.guests.leave({ name: 'afterHooks', timeoutMs: handoffMs }),
+    )
 }
 
 /** Ends what the node does in the database by itself, because the hooks may close it. Their own calls still work. */
-async function release(layers: CloseHookLayers, limitMs: number, untilMs: number): Promise<void> {
-  const { config, jobs, quorum, schedules, discovery } = layers
-  const abortWaitMs = releaseMs / 2
+async function release(
+  layers: CloseHookLayers,
+  timeoutMs: number,
+  closeByMs: number,
+): Promise<void> {
+  const { config, messaging, schedules, discovery } = layers
   schedules?.close()
   const results = await Promise.allSettled([
-    jobs.jobShutdown.returnJobs(abortWaitMs, limitMs),
-    quorum?.abortHolders(abortWaitMs, untilMs),
+    messaging.guests.leave({ name: 'beforeHooks', waitMs: releaseMs / 2, timeoutMs, closeByMs }),
     usesStoreDiscovery(config) && !config.client ? discovery.withdraw?.() : undefined,
   ])
   for (const result of results) if (result.status === 'rejected') throw result.reason

@@ -1,5 +1,5 @@
 import type { Logger } from '@nodosum/kernel'
-import { errorFields, listNames } from '@nodosum/kernel/internal'
+import { errorFields } from '@nodosum/kernel/internal'
 import type { DrainReport } from '@nodosum/messaging'
 import { drainDeadlineMsDefault } from '@nodosum/messaging/internal'
 import type { NodeConfig } from '../config/node-options.ts'
@@ -36,13 +36,10 @@ const defaultNoticeMs = 5_000
 /** How long a draining relay keeps forwarding while its peers move to another relay. */
 const relayHandoffMs = 5_000
 
-/** How long lock holders get to react to a drain before it logs their locks. */
-const lockWarningMs = 1_000
-
 /** The nodes that `closeOnSignals` will close after their drain. */
 export const signalledNodes: WeakSet<object> = new WeakSet()
 
-type Drained = 'membership' | 'messaging' | 'jobs' | 'relays' | 'quorum'
+type Drained = 'membership' | 'messaging' | 'jobs' | 'relays'
 
 /** Runs a graceful shutdown up to the point of closing. It ends early if the node closes or `undone` aborts. */
 export async function drain(
@@ -51,12 +48,12 @@ export async function drain(
   { deadlineMs = drainDeadlineMsDefault, server, noticeMs }: DrainOptions,
   undone: AbortSignal,
 ): Promise<DrainReport> {
-  const { messaging, jobs, relays, quorum, scheduler, logger } = layers
+  const { messaging, jobs, relays, scheduler, logger } = layers
   const isClosing = (): boolean => node.isClosing()
   const run = messaging.beginDrain({ deadlineMs, closed: node.closed, isClosing, undone })
   const { leftMs, ended } = run
   // Other drains can be undone, and have no server to wait for.
-  if (server !== undefined || signalledNodes.has(node)) jobs.jobShutdown.leaveNewJobs()
+  if (server !== undefined || signalledNodes.has(node)) messaging.guests.drain('shutdown')
   const { worker } = layers.ports
   const noticeMaxMs = worker === undefined ? defaultNoticeMs : await worker.beginDrain(deadlineMs)
   if (server !== undefined) {
@@ -68,22 +65,13 @@ export async function drain(
     await logFailure(closing, logger)
   }
   let relayDeadlineMs = 0
-  let lockWarningAtMs = 0
-  const report = await run.finishWork({
-    isShutdown: () => (server === undefined ? signalledNodes.has(node) : !keepsPortOpen(server)),
-    holdsLocks: () => quorum?.isBusy === true,
-    announced: () => {
+  const report = await run.finishWork(
+    () => (server === undefined ? signalledNodes.has(node) : !keepsPortOpen(server)),
+    () => {
       relays?.topology.drain()
       relayDeadlineMs = scheduler.nowMs() + relayHandoffMs
-      // Stop singletons in parallel with the rest of the drain; other nodes cannot take over until then.
-      void quorum?.drain()
-      lockWarningAtMs = scheduler.nowMs() + Math.min(lockWarningMs, leftMs() / 2)
     },
-    waiting: () => {
-      if (scheduler.nowMs() >= lockWarningAtMs && warnOfLocks(layers))
-        lockWarningAtMs = Number.POSITIVE_INFINITY
-    },
-  })
+  )
   await run.waitWhile(
     () => relays !== null && relays.topology.forwarding > 0 && scheduler.nowMs() < relayDeadlineMs,
   )
@@ -97,24 +85,10 @@ export async function drain(
   return report()
 }
 
-/** Logs the locks for which the drain is waiting. Returns false if there are none. */
-function warnOfLocks({ quorum, logger }: Pick<Layers, 'quorum' | 'logger'>): boolean {
-  const names = quorum?.isBusy === true ? quorum.snapshot().held.map(({ name }) => name) : []
-  if (names.length === 0) return false
-  const locks = listNames(names)
-  const remedy = names.every((name) => name.includes('nodosum.schedule'))
-    ? "a schedule's run keeps its lock until its handler returns"
-    : 'release a lock when lease.stopSignal aborts'
-  const message = `the drain is waiting for the release of ${locks}; ${remedy}`
-  logger.warn({ event: 'lock.delays_drain', locks }, message)
-  return true
-}
-
 /** Reverses a drain that has ended. */
 export function undrain(layers: Pick<Layers, Drained | 'ports'>): void {
   layers.membership.undrain()
   layers.relays?.topology.undrain()
-  layers.quorum?.undrain()
   layers.ports.worker?.publish({ state: 'ready' })
   // Last, because it calls the program's `away` listeners.
   layers.messaging.undrain()

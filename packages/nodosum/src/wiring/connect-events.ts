@@ -1,6 +1,5 @@
 import type { PeerIdentity } from '@nodosum/kernel'
 import type { MembershipService } from '@nodosum/membership'
-import { followMembers } from '@nodosum/messaging/internal'
 import type { NodeSecurity } from '@nodosum/security'
 import type { PeerSecurity } from '@nodosum/security/internal'
 import type { AttachedConnection, Session } from '@nodosum/streams'
@@ -37,7 +36,7 @@ export function connectEvents(
       relays?.topology.mayConnect(peer) !== false,
   })
   cleanup.add(() => mesh.close())
-  followMembers(messaging, membership)
+  messaging.follow(membership)
 
   sessions.keysDigest = () => peerSecurity.keysDigest()
   sessions.onSession = (session) => {

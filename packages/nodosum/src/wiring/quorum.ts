@@ -94,6 +94,7 @@ export async function startQuorum(
     logger,
   })
   cleanup.add(() => quorum.close())
+  messaging.guests.add(quorum.asGuest(messaging.guests.idleWatch))
   tableOwners.add(quorum)
   membership.exemptFromQuarantine((member) => quorum.isVoter(member))
   membership.onChange(({ kind, member }) => {

@@ -26,6 +26,8 @@ export interface LockQueueDependencies extends LeaseDependencies {
   sendHint(node: string, hint: Hint): boolean
   onReleased?(name: string): void
   onIdle(name: string): void
+  /** Called when `isAsking` or `lease` may have changed. */
+  onProgress(): void
 }
 
 /** How long a node that has passed a lock on leaves it to its successor. */
@@ -46,6 +48,8 @@ export class LockQueue {
   holderSignal: AbortSignal | undefined = undefined
   /** The holder that the last poll found, unless the poll acquired the lock or failed. */
   blockedBy: string | null = null
+  /** Whether the first poll for a caller is in flight, so that no other holder is known to be in its way. */
+  isAsking = false
   /** Since when callers have been waiting without seeing the lock change hands. */
   stalledSinceMs = 0
   readonly #name: string
@@ -109,14 +113,17 @@ export class LockQueue {
 
   /** Polls until a waiter gets the lock, and resolves when that lease ends or no waiter is left. */
   async #acquire(): Promise<void> {
-    const { self, scheduler, newClaim, sendHint } = this.#dependencies
+    const { self, scheduler, newClaim, sendHint, onProgress } = this.#dependencies
     const claim = newClaim(this.#name)
     let queuedAt: string | undefined
     let holdingClaim: string | undefined
+    this.isAsking = this.waiters.size > 0
     while (this.waiters.size > 0) {
       const isLikelyHeld = holdingClaim !== undefined && !this.#isWoken
       this.#isWoken = false
       const attempt = await this.#poll(claim, isLikelyHeld)
+      this.isAsking = false
+      onProgress()
       this.blockedBy = attempt && 'heldBy' in attempt ? (attempt.heldBy?.holder ?? null) : null
       if (attempt === null) continue
       const found = 'token' in attempt ? claim.id : (attempt.heldBy?.id ?? holdingClaim)
@@ -159,6 +166,7 @@ export class LockQueue {
         this.lease = null
         this.holderSignal = undefined
         resolve()
+        this.#dependencies.onProgress()
         if (isReleased) this.#dependencies.onReleased?.(this.#name)
       })
       this.lease = lease

@@ -1,5 +1,5 @@
 import { type AbortSignal, type HealthProblem, NodosumError } from '@nodosum/kernel'
-import type { TableSizes } from '@nodosum/kernel/internal'
+import type { IdleWatch, TableSizes } from '@nodosum/kernel/internal'
 import { newAbortController, within } from '@nodosum/kernel/internal'
 import type { LockHint } from '../core/hints.ts'
 import type { HeldLease, Lease } from './lease.ts'
@@ -26,13 +26,16 @@ export interface LockActivity {
   readonly problem: string | null
 }
 
-interface LockServiceDependencies extends Omit<LockQueueDependencies, 'newClaim' | 'onIdle'> {
+interface LockServiceDependencies
+  extends Omit<LockQueueDependencies, 'newClaim' | 'onIdle' | 'onProgress'> {
   /** A name that is unique to this process, such as a boot id. */
   readonly process: string
 }
 
 /** The locks that one node holds or waits for, on any back end. */
 export class LockService {
+  /** Notified when `isBusy` may have changed. */
+  idleWatch: IdleWatch | null = null
   readonly #dependencies: LockQueueDependencies
   readonly #queues = new Map<string, LockQueue>()
   /** The leases of callers that still need further locks. A shutdown treats these callers as waiters, not as holders. */
@@ -52,11 +55,15 @@ export class LockService {
         return { name, id: `${process}.${this.#claims}`, holder, leaseMs: options.leaseMs }
       },
       onIdle: (name) => this.#queues.delete(name),
+      onProgress: () => this.idleWatch?.notify(),
     }
   }
 
+  /** A release and a first attempt count too, so that a loop over several locks has no idle moment. */
   get isBusy(): boolean {
-    return [...this.#queues.values()].some((queue) => this.#hasHolder(queue))
+    return this.#queues
+      .values()
+      .some((queue) => this.#hasHolder(queue) || (queue.isAsking && queue.waiters.size > 0))
   }
 
   held(): readonly HeldLock[] {
@@ -223,7 +230,11 @@ export class LockService {
     this.loseAll('the node closed before lease.release(), so the lock stays taken until it expires')
   }
 
-  /** See `Quorum.abortHolders`. */
+  /**
+   * Aborts the signals of the held locks, and waits up to `waitMs` for their release. New locks are still granted.
+   *
+   * @param closeByMs the time on the monotonic clock beyond which `close` waits for no holder
+   */
   abortHolders(waitMs: number, closeByMs: number): Promise<void> {
     this.#closeByMs = closeByMs
     return this.#abort(
@@ -278,6 +289,7 @@ export class LockService {
       this.#waiting += 1
       this.#queues.set(name, queue)
       queue.add(waiter)
+      this.idleWatch?.notify()
     })
   }
 
