@@ -28,13 +28,16 @@ test('votes.db keeps its registers and tokens through an upgrade and a rollback'
 
   const old = await start('a', released)
   await old.ask({ order: 'set', value: 'tea' })
-  const first = await lock(old, 0, 400)
+  // Tokens grow for each name. The other names make the voter delete the oldest released locks.
+  const first = await lock(old, 1)
+  await lock(old, 2, 400)
   await stop(old)
 
   const upgraded = await start('a', null)
   expect(await upgraded.ask({ order: 'get' })).toEqual(tea)
-  const second = await lock(upgraded, 0, 1_000)
+  const second = await lock(upgraded, 1)
   expect(second).toBeGreaterThan(first)
+  await lock(upgraded, 2, 1_000)
   await stop(upgraded)
 
   const rolledBack = await start('a', released)

@@ -1,6 +1,14 @@
 // @module-tag ci
 // @module-tag alone
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  cpSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
@@ -27,29 +35,31 @@ it('a commit missing from the history is named in the error', () => {
 
 describe('an incompatible release is detected', { tags: ['release'] }, () => {
   /** Upgrades the last release to a copy of its build with one change. */
-  async function problemsAfter(file: string, before: string, after: string): Promise<string> {
+  async function problemsAfter(layer: string, before: string, after: string): Promise<string> {
     const from = buildRelease()
     const to = mkdtempSync(join(tmpdir(), 'nodosum-release-'))
     onTestFinished(() => rmSync(to, { recursive: true, force: true }))
     const options = { recursive: true, verbatimSymlinks: true }
     cpSync(join(from, 'packages'), join(to, 'packages'), options)
     symlinkSync(join(from, 'node_modules'), join(to, 'node_modules'))
-    const path = join(to, 'packages', file)
-    const text = readFileSync(path, 'utf8')
-    expect(text).toContain(before)
-    writeFileSync(path, text.replace(before, after))
+    const dist = join(to, 'packages', layer, 'dist')
+    const paths = readdirSync(dist)
+      .map((file) => join(dist, file))
+      .filter((path) => readFileSync(path, 'utf8').includes(before))
+    expect(paths).toHaveLength(1)
+    for (const path of paths) writeFileSync(path, readFileSync(path, 'utf8').replace(before, after))
     return (await runUpgrade({ from, to, transport: 'h2', nodes: 2 })).problems.join()
   }
 
   it('when it uses a different protocol version', async () => {
-    expect(
-      await problemsAfter('streams/dist/index.js', '{ min: 1, max: 1 }', '{ min: 2, max: 2 }'),
-    ).toContain('ERR_NODOSUM_VERSION_INCOMPATIBLE')
+    expect(await problemsAfter('streams', '{ min: 1, max: 1 }', '{ min: 2, max: 2 }')).toContain(
+      'ERR_NODOSUM_VERSION_INCOMPATIBLE',
+    )
   })
 
   it('when it writes data that the other release cannot read', async () => {
-    expect(
-      await problemsAfter('membership/dist/index.js', 'var version = 1;', 'var version = 2;'),
-    ).toContain('could not read its own data: n0/membership.newer')
+    expect(await problemsAfter('membership', 'var version = 1;', 'var version = 2;')).toContain(
+      'could not read its own data: n0/membership.newer',
+    )
   })
 })
