@@ -53,7 +53,7 @@ async function database() {
     stored: async () =>
       (await pool.query(`SELECT FROM ${schema}.messages UNION ALL SELECT FROM ${schema}.schedules`))
         .rowCount,
-    /** A node of the last release writes nothing but this row. */
+    /** A server that started before the table of clusters existed has written nothing but this row. */
     listOldNode: (cluster: string) =>
       pool.query(`INSERT INTO ${schema}.nodes VALUES ($1, 'boot', 'old', '', 1, NULL, '', true)`, [
         cluster,
@@ -189,39 +189,45 @@ it('a refused client node works once a server of its cluster has started', async
   await expect.poll(() => ran).toEqual(['blog a'])
 })
 
+it('a client node becomes healthy when the first server of its cluster appears', async () => {
+  const { start } = await database()
+  await (await start('shop')).close()
+  await using node = await start('blog', true)
+  const store = () => node.health().checks.find(({ name }) => name === 'store')
+  expect(store()?.detail).toContain('knows only shop')
+  await using _blog = await start('blog')
+  await expect.poll(() => store()?.status).toBe('ok')
+})
+
 it('a mistyped client that began before the first server is refused later', async () => {
   const { clientOf, start } = await database()
   const { enqueue } = clientOf('shpo')
   await enqueue(mail.send, 'a')
   await (await start('shop')).close()
-  const now = performance.now.bind(performance)
-  const clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + 60_000)
-  onTestFinished(() => clock.mockRestore())
   await expect
     .poll(() => enqueue(mail.send, 'a').catch((error: unknown) => error))
     .toMatchObject(unknown('shpo', 'shop'))
 })
 
-it('clients of clusters whose servers still run the last release are accepted', async () => {
+it('clients are accepted whose servers have started before the table of clusters existed', async () => {
   const { producer, clientOf, start, listOldNode, stored } = await database()
   await listOldNode('blog')
   await clientOf('asleep').enqueue(mail.send, 'a')
   await (await start('shop')).close()
-  await listOldNode('wiki')
   await clientOf('blog', producer).enqueue(mail.send, 'a')
-  await clientOf('wiki').enqueue(mail.send, 'a')
-  expect(await stored()).toBe(3)
+  expect(await stored()).toBe(2)
 })
 
-it('a client of a known cluster does not check it again for each job', async () => {
+it('a client of a known cluster sends one statement for each job', async () => {
   const { producer, clientOf, start } = await database()
   await (await start('shop')).close()
   const { enqueue } = clientOf('shop', producer)
-  await enqueue(mail.send, 'a')
   const query = vi.spyOn(pg.Client.prototype, 'query')
   onTestFinished(() => query.mockRestore())
+  await enqueue(mail.send, 'a')
+  query.mockClear()
   for (const text of 'abc') await enqueue(mail.send, text)
-  expect(JSON.stringify(query.mock.calls.map(([text]) => text))).toMatch(
-    /^(?!.*known_cluster).*INSERT/,
+  expect(query.mock.calls.map(([text]) => JSON.stringify(text))).toEqual(
+    Array(3).fill(expect.stringContaining('INSERT')),
   )
 })

@@ -88,7 +88,7 @@ it('a client without the keys stores nothing while the servers encrypt, even if 
 
   await startAndStopServer(schema, 'other')
   await clientOf(single, 'other').enqueue(reports.mail, 'public', later)
-  await startAndStopServer(schema, web.cluster)
+  await pool.query(`UPDATE ${schema}.known_clusters SET is_encrypted = false`)
   await producer.enqueue(reports.mail, 'public', later)
 })
 

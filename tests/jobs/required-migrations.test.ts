@@ -40,10 +40,10 @@ async function database(applied: number) {
     limited: poolOn(await server(), { user: schema }),
     count: async () => (await sql('TABLE nodosum.migrations')).length,
     /** Takes the locks of pg_dump. */
-    backUp: async () => {
+    backUp: async (table = 'messages') => {
       const client = await pool.connect()
       onTestFinished(() => client.release(true))
-      await client.query(inSchema('BEGIN; LOCK nodosum.messages IN ACCESS SHARE MODE'))
+      await client.query(inSchema(`BEGIN; LOCK nodosum.${table} IN ACCESS SHARE MODE`))
       return () => client.query('COMMIT')
     },
   }
@@ -174,4 +174,13 @@ it('a start waits for a backup until join.timeoutMs, while statements go on', as
   await endBackup()
   await patient
   expect(await count()).toBe(migrations.length)
+}, 60_000)
+
+it('a backup does not fail a start for an optional migration, which follows after it', async () => {
+  const { pool, schema, backUp, count } = await database(lastRequiredMigration)
+  const endBackup = await backUp('known_clusters')
+  await start({ store: storeOf(pool, schema) })
+  expect(await count()).toBe(lastRequiredMigration)
+  await endBackup()
+  await expect.poll(count, { timeout: 30_000 }).toBe(migrations.length)
 }, 60_000)

@@ -9,7 +9,7 @@ import { addressesOf, isFresh, recordsMax } from './registry-records.ts'
  * A killed process leaves its record behind, but so does one that is paused or has lost the database. Only a port
  * that refuses connections tells them apart.
  *
- * @throws `CONFIG_INVALID` if the cluster has no records because its name is mistyped; `STORE_FAILED`
+ * @throws `CONFIG_INVALID` if the cluster's servers would have no records; `STORE_FAILED`
  */
 export async function isVacant(
   registry: Pick<NodeRegistry, 'list' | 'checkCluster'>,
@@ -17,9 +17,9 @@ export async function isVacant(
 ): Promise<boolean> {
   const records = await registry.list(recordsMax).catch(() => null)
   if (records === null || records.length >= recordsMax) return false
-  if (records.length === 0) await registry.checkCluster()
   const open = records.filter((one) => !hasClosed(one))
   // A node with `join.alone` records no port.
   if (open.some((one) => isFresh(one) || one.port === 0)) return false
+  await registry.checkCluster()
   return (await Promise.all(open.flatMap(addressesOf).map(isRefusing))).every(Boolean)
 }

@@ -1,4 +1,4 @@
-import { type DatabaseClient, isNodosumError, type MessageStore } from '@nodosum/kernel'
+import type { DatabaseClient, MessageStore } from '@nodosum/kernel'
 import { acceptStore } from '@nodosum/kernel/internal'
 import { requireShared } from '../store/require-shared.ts'
 
@@ -22,9 +22,7 @@ export function clientStore(
       return store
     } catch (error) {
       openings.delete(key)
-      if (key === open || !isNodosumError(error, 'ERR_NODOSUM_CONFIG_INVALID')) throw error
-      // Only the pool can serve a wrapper that returns no rows, or migrate the tables.
-      return await open()
+      throw error
     }
   }
 

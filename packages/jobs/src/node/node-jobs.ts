@@ -166,7 +166,7 @@ export class NodeJobs {
     this.running = running
     this.drain = drain
     this.keys = new JobKeys({ ...outputs, scheduler, reservations, stored })
-    this.queries = nodeJobs({ ...queries, scheduler, waiters: events.waiters })
+    this.queries = stored.withOpening(nodeJobs({ ...queries, scheduler, waiters: events.waiters }))
     this.unusable = new UnusableJobs({ ...host, jobs: this.queries })
     this.inspector = new JobInspector({
       ...{ ...queries, stored, parseEnvelope: parseStoredCall },

@@ -1,7 +1,6 @@
 import {
   type DatabaseClient,
   type HealthCheck,
-  isNodosumError,
   type MessageStore,
   type NodeId,
   NodosumError,
@@ -32,8 +31,10 @@ import { type DeadLetter, deadLetterFormat } from './dead-letters.ts'
 import { JobSender, type JobSenderDependencies } from './job-sender.ts'
 import { formatStoredCall, parseStoredCall } from './stored-json.ts'
 
-type NodeStoreDependencies = JobSenderDependencies &
-  Pick<OutboxDependencies, 'onJobEvent' | 'workerStatus' | 'countingNode'>
+type NodeStoreDependencies = JobSenderDependencies & { readonly isClient: boolean } & Pick<
+    OutboxDependencies,
+    'onJobEvent' | 'workerStatus' | 'countingNode'
+  >
 
 /** The outbox of a node. */
 export type CallOutbox = Outbox<StoredCall, DeadLetter>
@@ -90,6 +91,19 @@ export class NodeStore {
       throw error
     })
     return this.#opening
+  }
+
+  /** A client may start before its cluster's first server. Until its store is open, each of these calls tries to open it. */
+  withOpening<Calls extends object>(calls: Calls): Calls {
+    if (!this.#dependencies.isClient) return calls
+    const entries = Object.entries(calls).map(([name, call]) => [
+      name,
+      (...given: unknown[]): unknown =>
+        this.outbox === null && this.#openError !== null
+          ? this.open().then(() => call(...given))
+          : call(...given),
+    ])
+    return Object.fromEntries(entries)
   }
 
   /** Makes this node obey the pauses of a store. Returns false if it has another store. */
@@ -247,8 +261,6 @@ export class NodeStore {
     const [store, pauses] = [acceptStore(await openStore()), new Pauses()]
     // Before the first claim, which a wake-up can cause sooner than a poll.
     await pauses.read(store.shared).catch(async (error: unknown) => {
-      // A client may start before its cluster's first server. The store refuses its calls until then.
-      if (isNodosumError(error, 'ERR_NODOSUM_CONFIG_INVALID') && onlyEnqueues?.()) return
       await store.close()
       throw error
     })

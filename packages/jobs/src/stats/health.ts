@@ -43,9 +43,6 @@ export function storeHealth(
 
 function describeError({ code, message, details }: NodosumError): HealthProblem {
   const detail = `${code}: ${message}`
-  if (details.needsMigration === true) {
-    return { title: 'The database schema is outdated', detail, remedy: 'Migrate the schema.' }
-  }
   const { title, remedy } = details
   if (typeof title === 'string' && typeof remedy === 'string') return { title, detail, remedy }
   switch (code) {

@@ -325,7 +325,7 @@ export interface MessageStore {
 export interface StoreSource {
   /**
    * @param scope separates the messages of clusters that share a database
-   * @throws `STORE_FAILED` if the store is unavailable
+   * @throws `STORE_FAILED` if the store is unavailable; `CONFIG_INVALID` if the process does not match its cluster
    */
   open(scope?: {
     readonly cluster: string
@@ -333,12 +333,16 @@ export interface StoreSource {
     readonly skipsCount?: boolean | undefined
     /** Creates the store's tables if the database has none of them. */
     readonly createsTables?: boolean | undefined
-    /** Fails instead of applying a migration. */
+    /** For a tool: fails instead of applying a migration, records nothing, and accepts any cluster. */
     readonly skipsMigrations?: boolean | undefined
     /** Leaves optional migrations and indexes to the members. */
     readonly isClient?: boolean | undefined
-    /** A member records this for its cluster. If the members have keys, a client without them cannot store jobs. */
+    /** A member records this for its cluster. Once one has keys, no member starts and no client stores jobs without them. */
     readonly hasPayloadKeys?: boolean | undefined
+    /** A member records this too: if true, an empty table of nodes does not show that no member runs. */
+    readonly hasOwnDiscovery?: boolean | undefined
+    /** Changes nothing that other members have recorded. */
+    readonly isDevelopment?: boolean | undefined
     /** Receives warnings about faults that the store can work around. Without it, the store may reject them. */
     readonly logger?: Logger | undefined
     /** With `isClient` and `skipsCount`: reads the schema in this transaction, and takes another connection only to migrate. */

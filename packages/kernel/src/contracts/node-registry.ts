@@ -50,7 +50,7 @@ export interface NodeRegistry {
   renewAlone(record: AloneRecord): Promise<void>
   /** Like `close`, but leaves this record behind until it expires. @internal */
   closeAlone(record: AloneRecord): Promise<void>
-  /** Rejects with `CONFIG_INVALID` if only servers of other clusters have used the store. @internal */
+  /** Rejects with `CONFIG_INVALID` if the cluster's servers would not be listed: its name is unknown, or they have their own discovery. @internal */
   checkCluster(): Promise<void>
   /** Deletes the records that are older than `ageMs`. */
   prune(ageMs: number): Promise<void>

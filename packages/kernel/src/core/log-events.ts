@@ -371,11 +371,6 @@ const events = {
     levels: ['error'],
     meaning: 'The job store was corrupt, and its file was renamed.',
   },
-  'store.encryption_off': {
-    levels: ['warn'],
-    meaning:
-      'This node has no `payloadKeys`, unlike the server that started before it. Unless you are turning encryption off, restart it with the keys.',
-  },
   'store.failed': {
     levels: ['error'],
     meaning:

@@ -54,7 +54,10 @@ export async function connectToStore(
     secret: generateSecret(),
     listen: { host: '127.0.0.1' },
     join: { alone: true },
-    store: { ...source, open: () => store.open({ cluster, skipsMigrations: true }) },
+    store: {
+      ...source,
+      open: () => store.open({ cluster, skipsMigrations: true, hasPayloadKeys: false }),
+    },
   }
   const ports = systemPorts()
   const monitoring = new Monitoring(ports.scheduler)

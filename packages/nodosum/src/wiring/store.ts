@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { ForeignMembers } from '@nodosum/discovery/internal'
-import type { Logger, MessageStore, NodeId } from '@nodosum/kernel'
+import type { JobService } from '@nodosum/jobs'
+import { isNodosumError, type Logger, type MessageStore, type NodeId } from '@nodosum/kernel'
 import { errorFields, type NodeRegistry } from '@nodosum/kernel/internal'
 import type { MembershipService } from '@nodosum/membership'
 import type { NodeSecurity } from '@nodosum/security'
@@ -21,15 +22,17 @@ export function storeOf(
 ): (() => Promise<MessageStore>) | null {
   const { store, dataDirectory, layers, payloadKeys, cluster } = config
   if (store === undefined && dataDirectory === undefined) return null
+  const isDevelopment = config.profile === 'development'
   // In production, the same options would create the tables along with the table of nodes.
-  const createsTables =
-    config.profile === 'development' && usesStoreDiscovery({ ...config, profile: 'small' })
+  const createsTables = isDevelopment && usesStoreDiscovery({ ...config, profile: 'small' })
   const scope = {
     cluster,
     logger,
     hasPayloadKeys: payloadKeys !== undefined,
-    ...(createsTables && { createsTables }),
-    ...(config.client && { isClient: true }),
+    hasOwnDiscovery: isDevelopment ? undefined : hasOwnDiscovery(config),
+    isDevelopment,
+    createsTables,
+    isClient: config.client,
   }
   return async () => {
     // Wrap the store even without keys: another node or an earlier process may have encrypted messages.
@@ -42,6 +45,24 @@ export function storeOf(
     }
     return wrap(file)
   }
+}
+
+/** Undefined for a node that looks for no other, such as a script with `join.alone`. */
+function hasOwnDiscovery(config: NodeConfig): boolean | undefined {
+  if (config.discovery !== undefined) return true
+  return usesStoreDiscovery(config) ? false : undefined
+}
+
+/** A client may start before its cluster's first server. It then opens the store when one appears, or with its next call. */
+export async function openOutbox(
+  jobs: JobService,
+  membership: MembershipService,
+  whenAvailable: StoreWait['retry'],
+): Promise<void> {
+  await whenAvailable(() => jobs.openOutbox()).catch((error: unknown) => {
+    if (!isNodosumError(error) || error.details.knownClusters === undefined) throw error
+    membership.onChange(() => void jobs.openOutbox().catch(() => undefined))
+  })
 }
 
 /** Returns a function that runs a start-up step as soon as the database is available. */

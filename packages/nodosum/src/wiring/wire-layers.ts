@@ -21,7 +21,13 @@ import { startQuorum } from './quorum.ts'
 import { createSchedules } from './schedules.ts'
 import { connectSecurity, openSecurity } from './security.ts'
 import { openSessions, type Sessions } from './sessions.ts'
-import { createForeignMembers, mayHaveMessages, openRegistry, storeWaitOf } from './store.ts'
+import {
+  createForeignMembers,
+  mayHaveMessages,
+  openOutbox,
+  openRegistry,
+  storeWaitOf,
+} from './store.ts'
 import type { Network } from './system-network.ts'
 import { startTracing } from './tracing.ts'
 
@@ -94,7 +100,7 @@ export async function wireLayers(
       sessions,
       foreignMembers,
     )
-    if (mayHaveMessages(config)) await whenAvailable(() => jobs.openOutbox())
+    if (mayHaveMessages(config)) await openOutbox(jobs, membership, whenAvailable)
     await foreignMembers?.watch()
     void outsiders?.watch()
     await startTracing(base, membership, messaging.messaging)

@@ -30,7 +30,7 @@ export function insertClaimedSql(settings: SqlSettings): string {
   const { schema } = settings
   return `INSERT INTO ${schema}.messages (cluster, application, route, id, envelope, payload, accepted_ms, expires_ms,
       priority, due_ms, attempts, running, claimed)
-    SELECT $1::text, $2::text, $3::text, $5::text, $6::text, $7::bytea, $8::bigint, $9::bigint,
+    SELECT ${settings.clusterSql}, $2::text, $3::text, $5::text, $6::text, $7::bytea, $8::bigint, $9::bigint,
       $10::int, $11::bigint * starts::int, starts::int, starts, CASE WHEN starts THEN $12::text END
     FROM (SELECT count(*) = 0 AS starts FROM (${firstJobs(schema, '$4', 'LIMIT 1')}) AS ahead) AS queue
     WHERE ${fastCompression(settings)}

@@ -7,7 +7,7 @@ export function insertAlikeSql(settings: SqlSettings): string {
   return `WITH added AS (
       INSERT INTO ${settings.schema}.messages (cluster, application, route, envelope, priority, id, payload,
         accepted_ms, expires_ms, due_ms, attempts)
-      SELECT $1::text, $2::text, $3::text, $4::text, $5::int, id, substring($6::bytea FROM start FOR bytes),
+      SELECT ${settings.clusterSql}, $2::text, $3::text, $4::text, $5::int, id, substring($6::bytea FROM start FOR bytes),
         accepted_ms, expires_ms, 0, 0
       FROM unnest(string_to_array($7::text, chr(10)), $8::text::int[], $9::text::int[], $10::text::bigint[],
         $11::text::bigint[]) AS job (id, start, bytes, accepted_ms, expires_ms)

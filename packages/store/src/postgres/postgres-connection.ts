@@ -54,8 +54,6 @@ export class PostgresConnection {
   isInTextMode = false
   /** See `planGenerationSql`. */
   planGeneration = 'small'
-  /** Runs before each statement, which it can refuse by rejecting. It returns null to let the statement go at once. */
-  gate: ((transaction?: DatabaseClient) => Promise<void> | null) | null = null
   /** False once a prepared statement was lost, as behind PgBouncer before 1.21. */
   #canPrepare: boolean
   readonly #client: DatabaseClient
@@ -97,14 +95,6 @@ export class PostgresConnection {
     }
   }
 
-  /** Runs `work` on a connection like this one, but without its gate. */
-  ungated<Result>(work: (connection: PostgresConnection) => Promise<Result>): Promise<Result> {
-    return PostgresConnection.during(this.#client, this.timeoutMs, (connection) => {
-      connection.isInTextMode = this.isInTextMode
-      return work(connection)
-    })
-  }
-
   /** Set while a statement is overdue because it is waiting for the pool, and shortly after a starved pool or a rejected write. */
   get problem(): NodosumError | null {
     const nowMs = performance.now()
@@ -120,8 +110,6 @@ export class PostgresConnection {
     options: RunOptions = {},
   ): Promise<readonly SqlRow[]> {
     const { client, after } = options
-    const admitted = this.gate?.(client)
-    if (admitted) await admitted
     const target = client ?? this.#client
     if (target instanceof BoundTransaction) return await target.run(this, statement, given)
     const [plain, values] = this.isInTextMode

@@ -57,7 +57,7 @@ const deadRenewalMaxMs = 7 * 86_400_000
 
 /** A batch is a JSON array. Message ids are unique across clusters, so records need no cluster column. */
 export function jobSql(settings: SqlSettings): JobSql {
-  const { schema } = settings
+  const { schema, clusterSql } = settings
   const [messages, records] = [`${schema}.messages`, `${schema}.job_records`]
   const schedules = `${schema}.schedules`
   const texts = (parameter: string): string =>
@@ -183,7 +183,7 @@ export function jobSql(settings: SqlSettings): JobSql {
     pauses: `SELECT name FROM ${records} WHERE id = $1 ORDER BY name`,
     resume: `DELETE FROM ${records} WHERE id = $1 AND name = $2 RETURNING name`,
     setSchedule: `INSERT INTO ${schedules} AS old (cluster, ${scheduleColumns}, due_ms)
-      SELECT $1, $2, $3, $4, $5::bigint, $6, $5::bigint WHERE ${whileOpen} ON CONFLICT (cluster, key) DO UPDATE
+      SELECT ${clusterSql}, $2, $3, $4, $5::bigint, $6, $5::bigint WHERE ${whileOpen} ON CONFLICT (cluster, key) DO UPDATE
       SET timing = excluded.timing, value = excluded.value, revision = excluded.revision,
         tick_ms = ${nextTick}, due_ms = ${nextTick} RETURNING key`,
     retimeSchedule: `UPDATE ${schedules} SET timing = $3, revision = $5,
@@ -197,7 +197,7 @@ export function jobSql(settings: SqlSettings): JobSql {
         WHERE id = (SELECT ${runRecordId('key')} FROM resumed) AND name = 'latest-run')
       SELECT key FROM resumed`,
     rewriteSchedule: `UPDATE ${schedules} SET value = $4, revision = $5, due_ms = tick_ms
-      WHERE cluster = $1 AND key = $2 AND revision = $3 RETURNING key`,
+      WHERE cluster = ${clusterSql} COLLATE "C" AND key = $2 AND revision = $3 RETURNING key`,
     removeSchedule: `WITH gone AS (DELETE FROM ${schedules} WHERE cluster = $1 AND key = $2 AND ${whileOpen} RETURNING key),
       runs AS (DELETE FROM ${records} WHERE id = (SELECT ${runRecordId('key')} FROM gone))
       SELECT key FROM gone`,

@@ -2,7 +2,6 @@ import { type DatabaseClient, type LockStore, NodosumError } from '@nodosum/kern
 import type { LockAttempt, LockClaim } from '@nodosum/kernel/internal'
 import { WriteBatcher } from '../write-batcher.ts'
 import { BoundTransaction } from './bound-transaction.ts'
-import { checkClusterName } from './known-cluster.ts'
 import { PostgresConnection, patientWaitFactor } from './postgres-connection.ts'
 import { type LockSql, lockSql, schedulePrefix } from './postgres-lock-sql.ts'
 import { libraryOf } from './sql-libraries.ts'
@@ -30,8 +29,8 @@ interface LockSettings {
   readonly timeoutMs: number
   /** The deadline of statements in a caller's transaction. */
   readonly queryTimeoutMs: number
-  readonly isClient?: boolean | undefined
-  prepare(connection: PostgresConnection): Promise<unknown>
+  /** Checks the schema and the cluster's name. Resolves with false if it must be called again. */
+  prepare(connection: PostgresConnection): Promise<boolean>
 }
 
 /** Locks and registers in PostgreSQL. Leases expire by the database's clock. */
@@ -40,27 +39,24 @@ export class PostgresLocks implements LockStore {
   readonly #connection: PostgresConnection
   readonly #transactions: PostgresConnection
   readonly #sql: LockSql
-  readonly #schema: string
   readonly #cluster: string
   readonly #acquisitions = new WriteBatcher((batch: readonly Acquisition[]) => this.#acquire(batch))
   readonly #renewals = new WriteBatcher((claims: readonly LockClaim[]) => this.#renew(claims))
   readonly #releases = new WriteBatcher((claims: readonly LockClaim[]) => this.#release(claims))
   readonly #reads = new WriteBatcher((names: readonly string[]) => this.#readMany(names))
   #sweptMs = Number.NEGATIVE_INFINITY
-  #isClusterKnown: boolean
-  #prepare: LockSettings['prepare'] | null
+  readonly #prepare: LockSettings['prepare']
+  #isPrepared = false
 
   constructor(
     client: DatabaseClient,
-    { schema, cluster, timeoutMs, queryTimeoutMs, isClient, prepare }: LockSettings,
+    { schema, cluster, timeoutMs, queryTimeoutMs, prepare }: LockSettings,
   ) {
     this.#connection = new PostgresConnection(client, timeoutMs, 'layers.quorum.timeoutMs')
     this.#transactions = new PostgresConnection(client, queryTimeoutMs)
     this.#sql = lockSql(schema)
-    this.#schema = schema
     this.#cluster = cluster
     this.#prepare = prepare
-    this.#isClusterKnown = isClient !== true
   }
 
   acquire(claim: LockClaim, isLikelyHeld = false): Promise<LockAttempt> {
@@ -76,7 +72,7 @@ export class PostgresLocks implements LockStore {
   }
 
   async revoke(name: string, holder = ''): Promise<string | null> {
-    await this.#checkCluster()
+    await this.#open()
     const [row] = await this.#run('revoke', escapeName(name), holder)
     return row === undefined ? null : String(row.holder)
   }
@@ -98,7 +94,7 @@ export class PostgresLocks implements LockStore {
   }
 
   async read(key: string): ReturnType<LockStore['read']> {
-    await this.#checkCluster()
+    await this.#open()
     const name = escapeName(key)
     // Schedules are polled together. Other registers can be large, so that a batch of them might time out.
     const row = key.startsWith(schedulePrefix)
@@ -130,7 +126,7 @@ export class PostgresLocks implements LockStore {
 
   async #acquire(batch: readonly Acquisition[]): Promise<LockAttempt[]> {
     const claims = batch.map(({ claim }) => claim)
-    await this.#checkCluster()
+    await this.#open()
     await this.#sweepIfDue()
     const rows = new Map<unknown, SqlRow>()
     const run = async (statement: 'insert' | 'contest'): Promise<void> => {
@@ -172,12 +168,9 @@ export class PostgresLocks implements LockStore {
     return []
   }
 
-  /** Under a mistyped name, a client's lock would exclude nobody. Every change of a register begins with a read. */
-  async #checkCluster(): Promise<void> {
-    await this.#prepare?.(this.#connection)
-    this.#prepare = null
-    const scope = { schema: this.#schema, cluster: this.#cluster }
-    this.#isClusterKnown ||= await checkClusterName(this.#connection, scope)
+  /** Every change of a register begins with a read, and every lock with an acquisition. */
+  async #open(): Promise<void> {
+    this.#isPrepared ||= await this.#prepare(this.#connection)
   }
 
   async #sweepIfDue(): Promise<void> {

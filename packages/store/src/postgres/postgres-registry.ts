@@ -1,6 +1,6 @@
 import { type DatabaseClient, NodosumError } from '@nodosum/kernel'
 import type { NodeRegistration, NodeRegistry, RegisteredNode } from '@nodosum/kernel/internal'
-import { checkClusterName } from './known-cluster.ts'
+import { readAsClient } from './cluster-record.ts'
 import { PostgresConnection } from './postgres-connection.ts'
 import type { SqlRow } from './sql-statement.ts'
 
@@ -21,7 +21,6 @@ export class PostgresRegistry implements NodeRegistry {
   readonly #table: string
   readonly #connection: PostgresConnection
   #lastRenewal: { readonly bootId: string; readonly settled: Promise<unknown> } | null = null
-  #isKnown = false
   #isClosed = false
 
   constructor(client: DatabaseClient, settings: RegistrySettings) {
@@ -54,7 +53,10 @@ export class PostgresRegistry implements NodeRegistry {
   }
 
   async checkCluster(): Promise<void> {
-    this.#isKnown ||= await checkClusterName(this.#connection, this.#settings)
+    const { facts } = await readAsClient(this.#connection, this.#settings)
+    if (facts?.hasOwnDiscovery !== true) return
+    const message = `this client cannot find the servers of the cluster ${this.#settings.cluster}, because they have their own discovery: pass it the same option`
+    throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
   }
 
   /** Also deletes the rows of abandoned clusters, and those that a clock correction has left in the future. */

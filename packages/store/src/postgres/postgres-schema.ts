@@ -32,7 +32,7 @@ import { ownIdFunction } from './own-id-function.ts'
 /** The value in the table `version`. A node refuses a higher one. */
 export const postgresVersion = 2
 
-/** The last migration of the previous release. A later one is optional, so no statement may depend on it. */
+/** The last migration of the previous release. A later one is optional: see docs/policies.md. */
 export const lastRequiredMigration = 12
 
 export interface Migration {
@@ -323,6 +323,10 @@ const clustersTable = `  -- The clusters whose servers have used these tables, a
     END LOOP;
   END IF;`
 
+const factsColumn = `  -- What else the servers record about their cluster, as an object. An app's table with this name stays untouched.
+  EXIT migration WHEN NOT ${hasColumnSql('known_clusters', 'known_cluster')};
+  ALTER TABLE nodosum.known_clusters ADD IF NOT EXISTS facts jsonb NOT NULL DEFAULT '{}';`
+
 /** The tables of the first migration. */
 export const tables: readonly string[] = [
   'messages',
@@ -392,6 +396,9 @@ export const migrations: readonly Migration[] = [
     existsSql: hasColumnSql('known_clusters', 'known_cluster'),
   },
   recordedMigration(12, 'pages', { indexes: [...deadPageIndexes, ...groupNameIndexes] }),
+  recordedMigration(13, 'facts', {
+    creates: [hasColumnSql('known_clusters', 'facts'), factsColumn],
+  }),
 ]
 
 export function fileOf({ number, name }: Migration): string {

@@ -16,7 +16,7 @@ import { deadLetterOf, jobOf, recordOf } from '../message-rows.ts'
 import { recordRows } from '../record-rows.ts'
 import { WriteBatcher } from '../write-batcher.ts'
 import { BoundTransaction } from './bound-transaction.ts'
-import type { ClientCheck } from './known-cluster.ts'
+import type { ClusterRecord } from './cluster-record.ts'
 import { LockAwareBatcher } from './lock-aware-batcher.ts'
 import type { PostgresConnection } from './postgres-connection.ts'
 import type { JobSql } from './postgres-job-sql.ts'
@@ -49,7 +49,7 @@ interface SharedJobsDependencies extends Pick<SharedJobs, 'id' | 'leaseMs' | 'tr
   readonly cluster: string
   readonly queues: PostgresQueues
   readonly records: PostgresRecords
-  readonly clientCheck: ClientCheck | null
+  readonly record: ClusterRecord
   /** Returns a copy that the database's encoding can hold. */
   storable(message: MessageToStore): MessageToStore
   /** Runs an insert within the limit on pending ones. */
@@ -92,10 +92,7 @@ export class PostgresSharedJobs implements SharedJobs {
     transaction?: DatabaseClient,
   ): Promise<Appended> {
     const insert = { ...unique, message: this.#store.storable(message) }
-    const admitted = this.#store.clientCheck?.admit(transaction)
-    return admitted
-      ? admitted.then(() => this.#appendUnique(insert, transaction))
-      : this.#appendUnique(insert, transaction)
+    return this.#store.record.storing(transaction, () => this.#appendUnique(insert, transaction))
   }
 
   #appendUnique(insert: Insert, transaction?: DatabaseClient): Promise<Appended> {
@@ -208,10 +205,8 @@ export class PostgresSharedJobs implements SharedJobs {
   async setSchedule(
     ...[row, nowMs, transaction]: Parameters<SharedJobs['setSchedule']>
   ): Promise<void> {
-    const admitted = this.#store.clientCheck?.admit(transaction)
-    if (admitted) await admitted
     const values = [row.key, row.timing, row.value, row.tickMs, row.revision, nowMs]
-    await this.#run('setSchedule', [this.#store.cluster, ...values], transaction)
+    await this.#storePayload('setSchedule', [this.#store.cluster, ...values], transaction)
   }
 
   async removeSchedule(key: string, transaction?: DatabaseClient): Promise<boolean> {
@@ -235,7 +230,7 @@ export class PostgresSharedJobs implements SharedJobs {
 
   async rewriteSchedule(row: ScheduleRow, newRevision: string): Promise<boolean> {
     const values = [this.#store.cluster, row.key, row.revision, row.value, newRevision]
-    return (await this.#run('rewriteSchedule', values)).length > 0
+    return (await this.#storePayload('rewriteSchedule', values)).length > 0
   }
 
   async schedules(from: string, to: string, limit: number, pattern = ''): Promise<ScheduleRow[]> {
@@ -264,10 +259,10 @@ export class PostgresSharedJobs implements SharedJobs {
   }
 
   async startRun(key: string, job: MessageToStore): Promise<boolean> {
-    const { cluster, storable, clientCheck } = this.#store
-    await clientCheck?.admit()
+    const { cluster, storable } = this.#store
     return (
-      (await this.#run('startRun', [cluster, ...insertValues([storable(job)]), key])).length > 0
+      (await this.#storePayload('startRun', [cluster, ...insertValues([storable(job)]), key]))
+        .length > 0
     )
   }
 
@@ -335,6 +330,14 @@ export class PostgresSharedJobs implements SharedJobs {
     const rows = await this.#run(name, [this.#store.cluster, lookups.at(-1)?.nowMs, ids], client)
     const found = Map.groupBy(rows, ({ wanted }) => wanted)
     return lookups.map(({ id }) => found.get(id) ?? [])
+  }
+
+  #storePayload(
+    name: keyof JobSql,
+    values: readonly unknown[],
+    client?: DatabaseClient,
+  ): Promise<readonly SqlRow[]> {
+    return this.#store.record.storing(client, () => this.#run(name, values, client))
   }
 
   #run(

@@ -11,8 +11,8 @@ import {
 import { type CallOptions, callDuration, checkCallOptions } from '@nodosum/kernel/options/internal'
 import { BoundTransaction } from './bound-transaction.ts'
 import { adaptToClient } from './client-probe.ts'
+import { ClusterRecord, type Role, readAsClient, recordMove } from './cluster-record.ts'
 import { deadCountedAlways } from './dead-counts.ts'
-import { ClientCheck, recordCluster, recordMove } from './known-cluster.ts'
 import { finishMigrations } from './late-migrations.ts'
 import { PostgresConnection } from './postgres-connection.ts'
 import { rethrowIdempotent } from './postgres-errors.ts'
@@ -123,7 +123,7 @@ export function postgresStore(
     requireSchema(client, connection, schema, { ...terms, refusal: terms.refusal ?? refusal })
 
   async function open(scope: Scope, cluster: string): Promise<MessageStore> {
-    const { transaction, skipsMigrations, isClient, hasPayloadKeys: hasKeys, logger } = scope
+    const { transaction, skipsMigrations, isClient, logger } = scope
     const connection = new PostgresConnection(client, queryTimeoutMs)
     const reader = transaction ? new PostgresConnection(transaction, queryTimeoutMs) : connection
     const maintains = !isClient && !skipsMigrations
@@ -149,12 +149,14 @@ export function postgresStore(
       if (warning !== null) logger?.warn({ event: 'store.migration_missing' }, warning.message)
       if (maintains) await requireGrants(connection, schema)
       const storeId = await readStoreId(reader, schema)
-      let clientCheck: ClientCheck | null = null
-      if (hasKeys !== undefined) {
-        const own = { schema, cluster, hasKeys }
-        if (isClient) clientCheck = await ClientCheck.open(connection, reader, own)
-        else await recordCluster(connection, own, logger)
-      }
+      const record = await ClusterRecord.open(connection, reader, {
+        schema,
+        cluster,
+        role: roleOf(scope),
+        // A caller that does not say may encrypt by itself.
+        hasKeys: scope.hasPayloadKeys ?? true,
+        hasOwnDiscovery: scope.hasOwnDiscovery,
+      })
       const hasLateMigrations =
         maintains && (lacksIndex || (warning !== null && warning.class !== 'permanent'))
       const watch = new SchemaWatch({
@@ -162,6 +164,7 @@ export function postgresStore(
         connection,
         schema,
         storeId,
+        record,
         hasLateMigrations,
         logger,
       })
@@ -170,7 +173,8 @@ export function postgresStore(
       if (transaction === undefined) await watch.check().catch(() => undefined)
       const store = new PostgresStore(connection, {
         ...(await readServer(reader)),
-        clientCheck,
+        record,
+        clusterSql: record.clusterSql,
         schema,
         cluster,
         handledKeptMs,
@@ -180,9 +184,6 @@ export function postgresStore(
       })
       // A start must not wait for a scan of all dead letters. The node counts the rest in the background.
       if (scope.skipsCount !== true) await store.count(deadCountedAlways)
-      // Under a mistyped name, the store would look empty, and a pause would stop nothing.
-      if (clientCheck !== null)
-        connection.gate = (transaction) => clientCheck.admit(transaction, 'any')
       return store
     } catch (error) {
       connection.abandon()
@@ -214,7 +215,18 @@ export function postgresStore(
         signal.addEventListener('abort', () => connection.abandon())
         await adaptToClient(connection)
       }),
-    openLocks: (scope) => new PostgresLocks(client, { ...scope, schema, queryTimeoutMs, prepare }),
+    openLocks: ({ cluster, timeoutMs, isClient }) =>
+      new PostgresLocks(client, {
+        schema,
+        cluster,
+        timeoutMs,
+        queryTimeoutMs,
+        prepare: async (connection) => {
+          await prepare(connection)
+          // Under a mistyped name, a client's lock would exclude nobody.
+          return !isClient || (await readAsClient(connection, { schema, cluster })).isKnown
+        },
+      }),
     openRegistry: (scope) =>
       new PostgresRegistry(client, {
         ...scope,
@@ -304,6 +316,12 @@ export async function movePostgresJobs(
       deadLetters: await move(connection, 'dead_letters'),
     }
   }).catch(rethrowIdempotent)
+}
+
+function roleOf({ hasPayloadKeys, skipsMigrations, isClient, isDevelopment }: Scope): Role {
+  if (hasPayloadKeys === undefined || skipsMigrations) return 'tool'
+  if (isClient) return 'client'
+  return isDevelopment ? 'development server' : 'server'
 }
 
 function quotedSchema({ schema }: PostgresStoreOptions): string {

@@ -240,6 +240,8 @@ export interface SqlSettings {
   readonly schema: string
   /** Whether the server can compress values with LZ4. */
   readonly hasLz4: boolean
+  /** `$1` in a statement that stores a payload. See `ClusterRecord.clusterSql`. */
+  readonly clusterSql: string
 }
 
 /**
@@ -253,13 +255,13 @@ export function fastCompression({ hasLz4 }: SqlSettings): string {
 }
 
 /** Inserts the jobs of `insertValues`. A FROM clause must follow that yields each row as `r`. */
-export function insertRows({ schema }: SqlSettings, position?: string): string {
+export function insertRows({ schema, clusterSql }: SqlSettings, position?: string): string {
   const [column, value] = position
     ? [', position) OVERRIDING SYSTEM VALUE', `, ${position}`]
     : [')', '']
   return `INSERT INTO ${schema}.messages (cluster, ${columns}, due_ms, attempts, failures, route, priority, running,
       run_at_ms, ordering_key, group_key, group_max${column}
-    SELECT $1::text, r->>0, r->>1, r->>2, substring($2::bytea FROM (r->3)::int FOR (r->4)::int),
+    SELECT ${clusterSql}, r->>0, r->>1, r->>2, substring($2::bytea FROM (r->3)::int FOR (r->4)::int),
       (r->5)::bigint, (r->6)::bigint, (r->7)::bigint, (r->8)::int, r->>9, r->>10, (r->11)::int,
       (r->12)::boolean, (r->>13)::bigint, r->>14, r->>-2, (r->>-1)::int${value}`
 }

@@ -20,7 +20,7 @@ import { postgresHintValues } from '../list-hint.ts'
 import { deadLetterOf, filterValues, jobOf, noHandoffError } from '../message-rows.ts'
 import { WriteBatcher } from '../write-batcher.ts'
 import { BoundTransaction } from './bound-transaction.ts'
-import type { ClientCheck } from './known-cluster.ts'
+import type { ClusterRecord } from './cluster-record.ts'
 import { LockAwareBatcher } from './lock-aware-batcher.ts'
 import { PostgresAcks } from './postgres-acks.ts'
 import { isBadData, type PostgresConnection, patientWaitFactor } from './postgres-connection.ts'
@@ -53,8 +53,7 @@ export interface StoreSettings extends SqlSettings {
   readonly sharedId: string
   readonly watch: SchemaWatch
   readonly isUtf8: boolean
-  /** Null unless this is a client. */
-  readonly clientCheck: ClientCheck | null
+  readonly record: ClusterRecord
 }
 
 /** One job, or the jobs of an event, which a batch never splits. */
@@ -77,7 +76,7 @@ export class PostgresStore implements MessageStore, StoreTransactions {
   readonly #handledKeptMs: number
   readonly #watch: SchemaWatch
   readonly #isUtf8: boolean
-  readonly #clientCheck: ClientCheck | null
+  readonly #record: ClusterRecord
   readonly #groupRows: PostgresGroupRows
   readonly #acks: PostgresAcks
   readonly #inserts: WriteBatcher<Insert, number | number[]>
@@ -91,12 +90,12 @@ export class PostgresStore implements MessageStore, StoreTransactions {
   #insertFailedMs = 0
 
   constructor(connection: PostgresConnection, settings: StoreSettings) {
-    const { schema, cluster, handledKeptMs, jobLeaseMs, watch, isUtf8, clientCheck } = settings
+    const { schema, cluster, handledKeptMs, jobLeaseMs, watch, isUtf8, record } = settings
     this.#connection = connection
     this.#handledKeptMs = handledKeptMs
     this.#watch = watch
     this.#isUtf8 = isUtf8
-    this.#clientCheck = clientCheck
+    this.#record = record
     this.#sql = storeSql(schema, cluster)
     this.#groupRows = new PostgresGroupRows(connection, settings)
     this.#acks = new PostgresAcks(async (values) => {
@@ -143,7 +142,7 @@ export class PostgresStore implements MessageStore, StoreTransactions {
       queues,
       records: this.records,
       sql,
-      clientCheck,
+      record,
       storable: (message) => this.#storable(message),
       limited: (insert) => this.#limited(insert),
     })
@@ -152,15 +151,13 @@ export class PostgresStore implements MessageStore, StoreTransactions {
   get figures(): StoreStats {
     // Between two counts, a node can remove more messages than it knew of.
     const [pending, dead] = [Math.max(0, this.#stats.pending), Math.max(0, this.#stats.dead)]
-    const problem = this.#connection.problem ?? this.#watch.problem
+    const problem = this.#connection.problem ?? this.#watch.problem ?? this.#record.problem
     return { pending, dead, bytes: this.#stats.bytes, bytesMax: Number.MAX_SAFE_INTEGER, problem }
   }
 
   async append(message: MessageToStore, transaction?: DatabaseClient): Promise<number> {
     if (transaction !== undefined) checkClient('send(…, { transaction })', transaction)
     const copy = this.#storable(message)
-    const admitted = this.#clientCheck?.admit(transaction)
-    if (admitted) await admitted
     const position = await this.#write(copy, copy.payload.length, transaction)
     this.#stats.pending += 1
     return position as number
@@ -173,21 +170,21 @@ export class PostgresStore implements MessageStore, StoreTransactions {
     if (transaction !== undefined) checkClient('emit(…, { transaction })', transaction)
     const copies = messages.map((message) => this.#storable(message))
     const bytes = copies.reduce((sum, { payload }) => sum + payload.length, 0)
-    const admitted = this.#clientCheck?.admit(transaction)
-    if (admitted) await admitted
     const positions = await this.#write(copies, bytes, transaction)
     this.#stats.pending += copies.length
     return positions as number[]
   }
 
   #write(item: Item, bytes: number, transaction?: DatabaseClient): Promise<number | number[]> {
-    if (transaction instanceof BoundTransaction)
-      return transaction.batch(this.#insertIn, item, bytes)
-    return this.#limited(() =>
-      transaction === undefined
-        ? this.#inserts.add({ item, sinceMs: performance.now() }, bytes)
-        : this.#insertIn([item], transaction).then(([position]) => position as number | number[]),
-    )
+    return this.#record.storing(transaction, () => {
+      if (transaction instanceof BoundTransaction)
+        return transaction.batch(this.#insertIn, item, bytes)
+      return this.#limited(() =>
+        transaction === undefined
+          ? this.#inserts.add({ item, sinceMs: performance.now() }, bytes)
+          : this.#insertIn([item], transaction).then(([position]) => position as number | number[]),
+      )
+    })
   }
 
   bindTransaction<Result>(client: DatabaseClient, call: (bound: DatabaseClient) => Result): Result {

@@ -1,4 +1,5 @@
 import { type DatabaseClient, type Logger, NodosumError } from '@nodosum/kernel'
+import type { ClusterRecord } from './cluster-record.ts'
 import { finishMigrations } from './late-migrations.ts'
 import type { PostgresConnection } from './postgres-connection.ts'
 import { readStoreId, type StoreId } from './postgres-migrations.ts'
@@ -15,6 +16,7 @@ interface WatchedSchema {
   /** A quoted identifier. */
   readonly schema: string
   readonly storeId: StoreId
+  readonly record: ClusterRecord
   readonly hasLateMigrations: boolean
   readonly logger: Logger | undefined
 }
@@ -36,7 +38,8 @@ export class SchemaWatch {
   tick(): void {
     if (performance.now() >= this.#migrateAtMs) void this.#migrate()
     // The polls report an outage.
-    if (performance.now() >= this.#checkAtMs) this.check().catch(() => undefined)
+    if (performance.now() >= this.#checkAtMs)
+      Promise.all([this.check(), this.#watched.record.refresh()]).catch(() => undefined)
   }
 
   async check(): Promise<void> {
