@@ -1,13 +1,10 @@
 /** For Nodosum's own packages. Nothing here is covered by the compatibility promises. */
 
 // For `@nodosum/jobs`, which builds on this package.
-export { Application } from './application/application.ts'
 export { captureOutgoing } from './application/checked-payload.ts'
-export { Lane } from './application/lane.ts'
 export { type TransactionBinder, withBoundTransaction } from './base/bind-transaction.ts'
 export { checkJobOptions } from './base/bullmq-options.ts'
 export { checkMethod, checkTarget, typedSendOptions } from './base/call-checks.ts'
-export type { SendOptions } from './base/call-options.ts'
 export { copiedOptions, copiedTarget, copyOf } from './base/copied-options.ts'
 export { declaredPaths } from './base/declared-path.ts'
 export { stackLengthMax } from './base/error-stack.ts'
@@ -28,10 +25,8 @@ export {
   delivererDeniedCode,
   isKeyMove,
   keyMovedCode,
-  PermanentError,
   permanentCode,
   postponedCode,
-  RetryAfterError,
   retryAfterCode,
   stoppedCode,
 } from './base/job-errors.ts'
@@ -40,7 +35,6 @@ export {
   checkBackoff,
   handlerOptions,
   integer,
-  type JobOptions,
   jobOptions,
   ownIdOption,
   rateMax,
@@ -51,35 +45,29 @@ export { isPinnedId } from './base/message-id.ts'
 export type { NodeContext } from './base/node-context.ts'
 export { failingHandlerTitle, stuckJobsTitle } from './base/problem-titles.ts'
 export { isTooLarge, sizeLimitOf, tooLarge } from './base/size-limit.ts'
-export { type Schema, validate } from './base/standard-schema.ts'
+export { validate } from './base/standard-schema.ts'
 export type { GivenKey, JobKey, KeyedWork, OnMocked, ScopedKey } from './base/stored-keys.ts'
-export { groupOf, isRule, keyOf, otherGroup, type Target, targetWithKey } from './base/target.ts'
+export { groupOf, isRule, keyOf, otherGroup, targetWithKey } from './base/target.ts'
 export type { DurableMessage } from './contracts/enqueue-call.ts'
 export { isEvent } from './contracts/event.ts'
 export type { MessageHandler } from './contracts/handler.ts'
-export {
-  callHandler,
-  HandlerContext,
-  type MessageContext,
-  type Origin,
-} from './contracts/handler-context.ts'
+export { callHandler, HandlerContext, type Origin } from './contracts/handler-context.ts'
 export {
   checkImplementations,
   isImplementation,
   unwrap,
   validateOutput,
 } from './contracts/implement.ts'
-export type { JobAttempt, JobContext } from './contracts/job-context.ts'
+export type { JobAttempt } from './contracts/job-context.ts'
 export { attemptsOption, isJob, withAttempts } from './contracts/job-definition.ts'
-export type { JobMethod, MessageMethod } from './contracts/method.ts'
 export { isContract, Subscribers } from './contracts/subscribers.ts'
 export type { Environment } from './environment/environment.ts'
 export type { LocalLane } from './links/local-lane.ts'
 export { PeerLinks } from './links/peer-links.ts'
 export { type TimedCall, TimedCalls } from './links/timed-calls.ts'
-export { isApplicationOption, messagingOptions } from './options.ts'
+export { isApplicationOption } from './options.ts'
 export { type OutboxOptions, outboxFields } from './outbox-options.ts'
-export type { Directory, IncomingLane, LaneClass, OutgoingLane, Session } from './ports.ts'
+export type { IncomingLane, OutgoingLane } from './ports.ts'
 export { Admission, drainingFailure } from './receive/admission.ts'
 export { Handlers } from './receive/handlers.ts'
 export type { JobBridge, JobReceiver, Outcomes } from './receive/job-bridge.ts'

@@ -18,7 +18,7 @@ import { hashText, isThenable, keepMarks, quoting, within } from '@nodosum/kerne
 import { attemptAbortReason, inRootContext } from '@nodosum/kernel/node/internal'
 import { described } from '@nodosum/kernel/options/internal'
 import type { JobMethod } from '@nodosum/messaging'
-import { RetryAfterError } from '@nodosum/messaging/internal'
+import { RetryAfterError } from '@nodosum/messaging'
 import {
   done,
   type Ending,

@@ -1,6 +1,6 @@
 import type { FailedDelivery } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
-import type { Target } from '@nodosum/messaging/internal'
+import type { Target } from '@nodosum/messaging'
 import type { DeadLetters as DeadLetterQueue } from '../engine/dead-letters.ts'
 import type { DeadLetterFormat } from '../ports.ts'
 import type { StoredCall } from '../records/stored-call.ts'

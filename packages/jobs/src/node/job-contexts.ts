@@ -1,11 +1,9 @@
+import type { JobContext, JobMethod, Session } from '@nodosum/messaging'
 import {
   type Envelope,
   HandlerContext,
   type JobAttempt,
-  type JobContext,
-  type JobMethod,
   type Origin,
-  type Session,
 } from '@nodosum/messaging/internal'
 import type { Attempt } from '../attempts/attempt.ts'
 import type { NodeJobs } from './node-jobs.ts'

@@ -2,8 +2,8 @@
 
 import type { ApplicationId, NodeId } from '@nodosum/kernel'
 import { type Group, isInGroup } from '@nodosum/kernel/internal'
+import type { Directory } from '@nodosum/messaging'
 import {
-  type Directory,
   findNearest,
   groupOf,
   isPinnedId,

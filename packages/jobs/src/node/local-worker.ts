@@ -2,6 +2,7 @@ import { Buffer } from 'node:buffer'
 import { BoundedQueue, NodosumError } from '@nodosum/kernel'
 import type { EncodedPayload } from '@nodosum/kernel/codec'
 import { ByteReader, withoutStack } from '@nodosum/kernel/internal'
+import type { Session } from '@nodosum/messaging'
 import {
   decodeFailure,
   deliveryMsMax,
@@ -19,7 +20,6 @@ import {
   type LocalLane,
   MessageRunner,
   type Outcomes,
-  type Session,
   type TimedCall,
   TimedCalls,
   unconfirmed,

@@ -1,12 +1,7 @@
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 import { type CallOptions, checkCallOptions } from '@nodosum/kernel/options/internal'
-import {
-  callHandler,
-  checkBackoff,
-  type JobOptions,
-  jobOptions,
-  type MessageContext,
-} from '@nodosum/messaging/internal'
+import type { JobOptions, MessageContext } from '@nodosum/messaging'
+import { callHandler, checkBackoff, jobOptions } from '@nodosum/messaging/internal'
 import { newJob } from '../enqueue/new-job.ts'
 import { AttemptContext } from './job-contexts.ts'
 import type { NodeProducer } from './node-producer.ts'

@@ -1,13 +1,12 @@
 /** What the jobs of a node get from messaging, which carries them between nodes and runs their handlers. */
 import type { Audit, MessageStore, NodeId } from '@nodosum/kernel'
 import type { ControlAccess } from '@nodosum/kernel/internal'
+import type { Application, Session } from '@nodosum/messaging'
 import type {
-  Application,
   Environment,
   Handlers,
   NodeContext,
   PeerLinks,
-  Session,
   Subscribers,
 } from '@nodosum/messaging/internal'
 import type { AccessRules } from '../queries/ports.ts'

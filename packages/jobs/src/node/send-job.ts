@@ -1,6 +1,7 @@
 import type { StoredMessage } from '@nodosum/kernel'
 import type { EncodedPayload } from '@nodosum/kernel/codec'
 import type { JobTerms } from '@nodosum/kernel/internal'
+import type { Lane, Target } from '@nodosum/messaging'
 import {
   asReceived,
   canaryDraw,
@@ -12,10 +13,8 @@ import {
   isRule,
   isTooLarge,
   keyOf,
-  type Lane,
   type MessageRouter,
   type SendSettings,
-  type Target,
 } from '@nodosum/messaging/internal'
 import { isRedelivered } from '../attempts/job-frames.ts'
 import type { StoredCall } from '../records/stored-call.ts'

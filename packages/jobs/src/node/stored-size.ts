@@ -1,7 +1,7 @@
 import type { ApplicationId, NodeId } from '@nodosum/kernel'
 import { hasTags } from '@nodosum/kernel/internal'
+import type { Directory } from '@nodosum/messaging'
 import {
-  type Directory,
   type Environment,
   encodeHeaders,
   groupOf,

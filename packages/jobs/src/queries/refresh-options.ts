@@ -8,8 +8,8 @@ import {
   type StoredJob,
 } from '@nodosum/kernel'
 import { asciiJson, neverExpiresInMs } from '@nodosum/kernel/internal'
-import type { MessageMethod } from '@nodosum/messaging'
-import { type JobOptions, jobOptions } from '@nodosum/messaging/internal'
+import type { JobOptions, MessageMethod } from '@nodosum/messaging'
+import { jobOptions } from '@nodosum/messaging/internal'
 import { attemptsLeft } from '../engine/retry-policy.ts'
 import type { Producer } from '../enqueue/enqueue-calls.ts'
 import { featuresOf } from '../enqueue/new-job.ts'

@@ -8,7 +8,7 @@ import {
   restoreMarks,
   type TextRanges,
 } from '@nodosum/kernel/internal'
-import { PermanentError, RetryAfterError } from '@nodosum/messaging/internal'
+import { PermanentError, RetryAfterError } from '@nodosum/messaging'
 
 const fieldsMax = 16
 /** The characters that the texts of one error may have in total. */

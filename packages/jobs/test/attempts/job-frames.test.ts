@@ -1,6 +1,6 @@
 import { NodosumError, type StoredMessage } from '@nodosum/kernel'
 import { ByteReader } from '@nodosum/kernel/internal'
-import { PermanentError, RetryAfterError } from '@nodosum/messaging/internal'
+import { PermanentError, RetryAfterError } from '@nodosum/messaging'
 import { describe, expect, it } from 'vitest'
 import { errorOf, jobFailure, unconfirmed } from '../../../messaging/src/base/failure.ts'
 import {
