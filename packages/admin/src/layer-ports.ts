@@ -1,6 +1,5 @@
 import type { AbortSignal, ControlCaller, Tracing } from '@nodosum/kernel'
-import type { HistogramSnapshot } from '@nodosum/kernel/internal'
-import type { CanaryCounts, CanaryWatch } from './core/canary-report.ts'
+import type { CanaryCounts, CanaryWatch, HistogramSnapshot } from '@nodosum/kernel/internal'
 import type { DeadLetter } from './core/dead-letter.ts'
 import type { SlowRequest } from './core/node-report.ts'
 import type { ClusterJobs, DeadLetterBox, JobInspector, PendingRequests } from './ports.ts'

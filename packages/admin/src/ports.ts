@@ -6,25 +6,30 @@ import type {
   LogFields,
   Tracing,
 } from '@nodosum/kernel'
-import type { CanaryCounts, CanaryWatch } from './core/canary-report.ts'
-import type { DeadLetter, LetterQuery } from './core/dead-letter.ts'
 import type {
-  Job,
+  BulkOptions,
+  CanaryCounts,
+  CanaryWatch,
   JobData,
-  JobGroups,
-  JobMethods,
-  JobPage,
-  JobResult,
-  KeptJob,
+  JobListOptions,
+  JobMethod,
+  JobSelection,
+  JobStoreNodes,
   MissingNode,
-  Queue,
-} from './core/job.ts'
+  Schedules,
+} from '@nodosum/kernel/internal'
+import type { DeadLetter, LetterQuery } from './core/dead-letter.ts'
+import type { Job, JobGroups, JobPage, JobResult, KeptJob, Queue } from './core/job.ts'
 import type { NodeJobReport } from './core/job-overview.ts'
 import type { LinkStats } from './core/link-history.ts'
 import type { LockBackend, NodeLockActivity } from './core/lock-report.ts'
 import type { SeenMember } from './core/merge-reports.ts'
 import type { DrainProgress, NodeReport, ProcessStats, ResourceUsage } from './core/node-report.ts'
-import type { Schedule, StoredScheduleEditor, StoredSchedulePage } from './core/schedule.ts'
+import type {
+  StoredScheduleEditor,
+  StoredSchedulePage,
+  StoredScheduleQuery,
+} from './core/schedule.ts'
 
 /** The data source behind the admin API. It is available before the node has joined. */
 export interface AdminSource {
@@ -138,7 +143,7 @@ export interface AdminNode {
   /** Throws `ACL_DENIED` unless this node may replay and purge dead letters. */
   authorizeJobs(what: string): void
   /** If absent, no schedules are listed. */
-  readonly schedules?: ClusterSchedules | undefined
+  readonly schedules?: Schedules | undefined
   /** Absent if this node has neither voters nor a database for locks. */
   readonly quorum?:
     | {
@@ -171,40 +176,13 @@ export interface AdminNode {
   answer(handler: (request: unknown, peer: ControlCaller) => unknown): void
 }
 
-/** The schedules of the whole cluster; see `node.schedules`. */
-export interface ClusterSchedules {
-  list(): Promise<readonly Schedule[]>
-  trigger(name: string): Promise<string>
-  pause(name: string): Promise<void>
-  resume(name: string): Promise<void>
-}
-
-/** Selects the jobs that match all of its fields; see `node.jobs.list`. */
-export interface JobSelection {
-  readonly id?: string
-  readonly group?: string
-  readonly scheduleId?: string
-  readonly since?: Date
-  readonly until?: Date
-}
-
-export interface JobListQuery extends JobSelection {
-  readonly application?: string | undefined
-  readonly method?: string | undefined
-  readonly state?: KeptJob['state'] | undefined
-  readonly after?: string | undefined
-  readonly limit: number
-  readonly newestFirst?: boolean | undefined
-  readonly withPayloads?: boolean | undefined
-}
-
 /** `id` is the caller's own id, or else the message id. */
 type ListedJob = KeptJob & { readonly id?: string; readonly payload?: unknown }
 
 /** The jobs of the whole cluster; see `node.jobs`. A change resolves with false if the job is running, dead or unknown. */
 export interface ClusterJobs {
   get(messageId: string): Promise<Job | null>
-  list(query: JobListQuery): Promise<JobPage<ListedJob>>
+  list(query: JobListOptions): Promise<JobPage<ListedJob>>
   count(query: {
     readonly application?: string | undefined
     readonly group?: string | undefined
@@ -229,24 +207,13 @@ export interface ClusterJobs {
   pause(queue: Queue): Promise<Readonly<Record<'ignoredBy' | 'unconfirmed', readonly string[]>>>
   resume(queue: Queue): Promise<boolean>
   paused(): Promise<readonly Queue[]>
-  listSchedules(page: {
-    readonly application?: string | undefined
-    readonly method?: string | undefined
-    readonly after?: string | undefined
-    readonly limit: number
-  }): Promise<StoredSchedulePage>
-}
-
-interface BulkOptions<State> {
-  readonly group?: string
-  readonly state?: State | undefined
-  readonly dryRun: boolean
+  listSchedules(page: StoredScheduleQuery): Promise<StoredSchedulePage>
 }
 
 /** Job queries that skip the nodes that do not respond. */
 export interface JobInspector {
   /** @param payloadBytesMax with `withPayloads`: larger payloads are left out */
-  list(query: JobListQuery, payloadBytesMax?: number): Promise<JobPage<ListedJob>>
+  list(query: JobListOptions, payloadBytesMax?: number): Promise<JobPage<ListedJob>>
   reports(recentOf: string | undefined): Promise<{
     readonly reports: readonly NodeJobReport[]
     readonly missing: readonly MissingNode[]
@@ -256,16 +223,7 @@ export interface JobInspector {
     node: string,
   ): Promise<readonly { readonly application: string; readonly limit: string }[] | null>
   /** Finds the open stores of the live nodes. */
-  stores(): Promise<
-    readonly {
-      /** Null if the store has only one node, or if its node cannot identify it. */
-      readonly sharedId: string | null
-      /** The nodes to ask, in this order. */
-      readonly nodes: readonly string[]
-      /** Why none of them can be asked. */
-      readonly problem: string | null
-    }[]
-  >
+  stores(): Promise<readonly JobStoreNodes[]>
   /** Names the members whose store no live node can read. */
   unreachable(): readonly MissingNode[]
   /** Resolves with null unless this node's store has the job. @throws `ACL_DENIED` if `peer` may not read it */
@@ -279,7 +237,7 @@ export interface JobInspector {
   /** Reads the finished steps of a job in this node's store. */
   steps(messageId: string): Promise<JobResult['steps']>
   /** Resolves with null if no worker of the application names its methods. */
-  methods(application: string): Promise<JobMethods['methods'] | null>
+  methods(application: string): Promise<readonly JobMethod[] | null>
   /** Whether the access rules may hide jobs from this node. */
   isRestricted(): boolean
   readonly schedules: StoredScheduleEditor

@@ -1,6 +1,6 @@
+import type { LockActivity } from '@nodosum/kernel/internal'
 import { systemScheduler } from '@nodosum/kernel/node'
 import { expect, it } from 'vitest'
-import type { LockActivity } from '../src/core/lock-report.ts'
 import type { LocksRequest } from '../src/core/peer-protocol.ts'
 import { answerLocks, readClusterLocks } from '../src/driver/cluster-locks.ts'
 import type { AdminNode } from '../src/index.ts'

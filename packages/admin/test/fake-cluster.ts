@@ -1,6 +1,6 @@
 import { type LogFields, NodosumError, silentLogger, type Tracing } from '@nodosum/kernel'
+import type { CanaryCounts } from '@nodosum/kernel/internal'
 import { type SimulatedScheduler, simulatedScheduler } from '@nodosum/testkit'
-import type { CanaryCounts } from '../src/core/canary-report.ts'
 import type { DeadLetter, LetterQuery } from '../src/core/dead-letter.ts'
 import { type ApplicationReport, isPresent, type MemberState } from '../src/core/node-report.ts'
 import { AdminService } from '../src/driver/admin-service.ts'

@@ -7,6 +7,7 @@ export {
   type AuditTally,
   silentAudit,
 } from './contracts/audit.ts'
+export type { CanaryCounts, CanaryWatch, MethodCounts, Outage } from './contracts/canary-counts.ts'
 export {
   cohortTag,
   type MemberObserver,
@@ -29,9 +30,29 @@ export { healthCheck, healthLevel, listNames } from './contracts/health.ts'
 export { mergeCounts, noJobs } from './contracts/job-counts.ts'
 export { copyExpiresInMs, neverExpiresInMs, shownExpiry } from './contracts/job-expiry.ts'
 export type { JobTerms } from './contracts/job-terms.ts'
+export type {
+  BulkOptions,
+  Job,
+  JobData,
+  JobLabels,
+  JobListOptions,
+  JobMethod,
+  JobSelection,
+  JobStoreNodes,
+  KeptState,
+  ListedLetter,
+  MissingNode,
+} from './contracts/job-views.ts'
+export type { LockActivity } from './contracts/lock-activity.ts'
 export type { LockAttempt, LockClaim } from './contracts/lock-store.ts'
 export { revokedSuffix } from './contracts/lock-store.ts'
 export type { NodeRegistration, NodeRegistry, RegisteredNode } from './contracts/node-registry.ts'
+export type {
+  ScheduleStatus,
+  Schedules,
+  StoredSchedule,
+  TickResult,
+} from './contracts/schedule-views.ts'
 export type { ServerRules } from './contracts/server-rules.ts'
 export type { LaneKind, LaneRefusal, UnknownOutcome } from './contracts/session.ts'
 export type {

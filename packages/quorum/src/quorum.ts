@@ -8,6 +8,7 @@ import {
   type Guest,
   healthCheck,
   type IdleWatch,
+  type LockActivity,
   listNames,
   redactForReaders,
   type TableSizes,
@@ -21,7 +22,7 @@ import type { StoreBackend } from './backends/store-backend.ts'
 import type { Lease } from './locks/lease.ts'
 import { type LeaseSet, leaseSetOf } from './locks/lease-set.ts'
 import { LockGuest } from './locks/lock-guest.ts'
-import type { LockActivity, LockService } from './locks/lock-service.ts'
+import type { LockService } from './locks/lock-service.ts'
 import { Singleton, type SingletonContext, type SingletonDependencies } from './locks/singleton.ts'
 import type { QuorumOptions } from './options.ts'
 import type { AtomicMethod, AtomicOptions } from './ports.ts'

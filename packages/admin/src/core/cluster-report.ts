@@ -1,6 +1,6 @@
+import type { HealthCheck } from '@nodosum/kernel'
 import type { HubRow } from './hub-report.ts'
 import type {
-  CheckReport,
   DrainProgress,
   LinkReport,
   MemberState,
@@ -104,7 +104,7 @@ export interface NodeRow extends ProcessFacts {
   /** When the stats were collected; null if there are none. */
   readonly figuresAtMs: number | null
   readonly room: ResourceUsage | null
-  readonly checks: readonly CheckReport[]
+  readonly checks: readonly HealthCheck[]
   /** Null unless the node is draining. */
   readonly drain: DrainProgress | null
   /** Its applications for which no other node accepts work. Absent if there are none. */

@@ -1,32 +1,8 @@
-/** An at-least-once message that could not be delivered. Times are Unix milliseconds. */
-export interface DeadLetter {
-  readonly messageId: string
-  readonly application: string
-  /** Null for an application without a contract. */
-  readonly method: string | null
-  /** The target: a node id or a node selector. */
-  readonly to: unknown
-  /** The error code that caused the message to be dead-lettered. */
-  readonly reason: string
-  readonly attempts: number
-  readonly failures: readonly {
-    readonly atMs: number
-    readonly code: string
-    readonly message: string
-    /** The type of the handler's error. */
-    readonly name?: string | undefined
-    /** With its causes. A list omits it. */
-    readonly stack?: string | undefined
-    readonly privateRanges?: readonly (readonly number[])[] | undefined
-  }[]
-  readonly acceptedMs: number
-  readonly diedMs: number
-  readonly payloadBytes: number
-  readonly headers: Readonly<Record<string, string>>
-  readonly correlationId: string | null
-  /** Position in the node's store, used for pagination. */
-  readonly position: number
-}
+import type { ListedLetter } from '@nodosum/kernel/internal'
+import type { Job } from './job.ts'
+
+/** A job that could not be delivered. */
+export type DeadLetter = Omit<ListedLetter, 'failures'> & Pick<Job, 'failures'>
 
 /** Dead-letter filter. A message must match every field that is set. */
 export interface LetterQuery {

@@ -1,5 +1,6 @@
 import type { JobCounts, JobReport } from '@nodosum/kernel'
-import type { MissingNode, Queue } from './job.ts'
+import type { MissingNode } from '@nodosum/kernel/internal'
+import type { Queue } from './job.ts'
 import { isDisposed, type MemberState, type ProcessFacts } from './node-report.ts'
 
 const errorsMax = 5

@@ -1,46 +1,24 @@
-import type { JobState } from '@nodosum/kernel'
+import type { FailedDelivery, JobState } from '@nodosum/kernel'
+import type {
+  JobLabels,
+  JobMethod,
+  MissingNode,
+  Job as UnfinishedJob,
+} from '@nodosum/kernel/internal'
 
-/** A stored at-least-once message, without its payload. Times are Unix milliseconds. */
-export interface Job {
-  readonly messageId: string
-  /** The caller's own id, in a list. It needs the `payloads` scope, as do the next three fields. */
+/** A failed attempt, without the fields that only its retry needs. */
+interface JobFailure extends Pick<FailedDelivery, 'atMs' | 'code' | 'message' | 'name' | 'stack'> {
+  readonly privateRanges?: readonly (readonly number[])[] | undefined
+}
+
+/** A job without its payload. Its labels, own id and preview need the `payloads` scope. */
+export interface Job extends Omit<UnfinishedJob, 'failures'>, JobLabels {
+  /** The caller's own id, in a list. */
   readonly ownId?: string | undefined
-  readonly group?: string | undefined
-  /** The id of the stored schedule that has enqueued the job. */
-  readonly scheduleId?: string | undefined
   /** The payload as one line of at most 120 characters. Only a list with `previews` has it. */
   readonly preview?: string | undefined
-  readonly application: string
-  /** Null for an application without a contract. */
-  readonly method: string | null
-  readonly state: JobState
-  /** The node that read the job from its store. */
-  readonly node: string
-  /** The node that runs the attempt, and when it started. Absent if they are not known. */
-  readonly worker?: string | undefined
-  readonly startedMs?: number | undefined
-  /** When the job's first run started, if it has had several. */
-  readonly firstStartedMs?: number | undefined
-  readonly priority: number
-  readonly attempts: number
-  readonly deliveriesMax: number | null
-  /** A list includes only the last failure. */
-  readonly failures: readonly {
-    readonly atMs: number
-    readonly code: string
-    readonly message: string
-    /** The type of the handler's error. */
-    readonly name?: string | undefined
-    /** With its causes. A list omits it. */
-    readonly stack?: string | undefined
-    readonly privateRanges?: readonly (readonly number[])[] | undefined
-  }[]
-  readonly acceptedMs: number
-  /** When the next attempt is due, if one is scheduled. */
-  readonly runAtMs: number | null
-  /** Null if the job never expires. */
-  readonly expiresMs: number | null
-  readonly payloadBytes: number
+  /** A list includes only the last failure, without its stack. */
+  readonly failures: readonly JobFailure[]
 }
 
 /** A job that is unfinished, or has finished within its method's `keepMs`. */
@@ -87,12 +65,7 @@ export interface JobGroups extends Pick<JobPage, 'missing' | 'isRestricted'> {
 
 /** The methods that can have jobs. */
 export interface JobMethods extends Pick<JobPage, 'isRestricted'> {
-  readonly methods: readonly {
-    readonly application: string
-    readonly method: string
-    /** Whether it is known to have jobs. A `message()` has them only if it is sent at least once. */
-    readonly isJob: boolean
-  }[]
+  readonly methods: readonly JobMethod[]
   /** The applications that may have further methods, because no worker has named them. */
   readonly incomplete: readonly string[]
 }
@@ -106,18 +79,4 @@ export interface JobMatches extends Pick<JobPage, 'missing' | 'isRestricted'> {
   readonly hasMore?: true | undefined
   /** Set if groups and schedules were not searched, because the caller lacks this scope. */
   readonly missingScope?: 'payloads' | undefined
-}
-
-/** A node whose jobs are missing from a result. */
-export interface MissingNode {
-  readonly node: string
-  readonly reason: string
-}
-
-/** The application data of a job. */
-export interface JobData {
-  readonly payload: unknown
-  readonly headers: object
-  /** A node id or a node selector. */
-  readonly to: unknown
 }

@@ -1,16 +1,6 @@
 /** Merges the nodes' lock activity into one list. Times are Unix milliseconds. */
 
-/** One node's part in a lock. */
-export interface LockActivity {
-  readonly name: string
-  readonly lease: { readonly token: number; readonly sinceMs: number } | null
-  readonly waiters: number
-  readonly waitingSinceMs: number | null
-  /** The holder that the waiters' last poll found. */
-  readonly blockedBy: string | null
-  /** Set for a singleton that keeps crashing or cannot take part in its election. */
-  readonly problem: string | null
-}
+import type { LockActivity } from '@nodosum/kernel/internal'
 
 export interface NodeLockActivity {
   readonly locks: readonly LockActivity[]

@@ -1,9 +1,9 @@
-import type { HealthProblem } from '@nodosum/kernel'
+import type { HealthCheck, HealthProblem } from '@nodosum/kernel'
 import { healthLevel } from '@nodosum/kernel/internal'
 import type { ClusterReport } from './cluster-report.ts'
 import { formatList } from './format.ts'
 import { explainsFailures } from './membership-problems.ts'
-import { type CheckReport, isPresent } from './node-report.ts'
+import { isPresent } from './node-report.ts'
 import { withProcesses } from './process-names.ts'
 
 /** A health problem, merged over all nodes that report it. */
@@ -109,7 +109,7 @@ function drainProblems(nodes: ClusterReport['nodes']): readonly MergedProblem[] 
 }
 
 /** A bad check always yields a problem, even if it lists none. */
-function problemsOf(check: CheckReport): readonly HealthProblem[] {
+function problemsOf(check: HealthCheck): readonly HealthProblem[] {
   const { name, detail, problems = [] } = check
   const level = healthLevel(check)
   if (level === 0 || problems.length > 0) return problems

@@ -1,4 +1,4 @@
-import type { HealthProblem } from '@nodosum/kernel'
+import type { HealthCheck } from '@nodosum/kernel'
 import type { HubReport } from './hub-report.ts'
 import type { StateReport } from './state-report.ts'
 import type { TopicReport } from './topic-report.ts'
@@ -20,7 +20,7 @@ export interface NodeReport {
   /** Custom actions that the node offers, in addition to drain. */
   readonly actions: readonly OfferedAction[]
   readonly status: 'ok' | 'degraded' | 'draining' | 'fail'
-  readonly checks: readonly CheckReport[]
+  readonly checks: readonly HealthCheck[]
   /** Null unless the node is draining. */
   readonly drain: DrainProgress | null
   /** Pending jobs in a store that only this node can read. */
@@ -85,15 +85,6 @@ export interface OfferedAction {
   readonly name: string
   readonly title: string
   readonly text: string
-}
-
-/** The result of one health check. */
-export interface CheckReport {
-  readonly name: string
-  readonly status: 'ok' | 'degraded' | 'draining' | 'fail'
-  readonly detail: string
-  /** The reasons for a bad status. A check need not list any. */
-  readonly problems?: readonly HealthProblem[]
 }
 
 /** Process measurements since the previous reading. Reports take one reading per second. */

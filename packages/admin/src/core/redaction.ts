@@ -1,8 +1,9 @@
 /** Hides application data from callers without the `payloads` scope. Error texts often quote payloads or keys. */
+
+import type { ScheduleStatus } from '@nodosum/kernel/internal'
 import type { DeadLetter } from './dead-letter.ts'
 import type { Job } from './job.ts'
 import { isObject } from './peer-protocol.ts'
-import type { Schedule } from './schedule.ts'
 
 const redacted = '[needs the payloads scope]'
 
@@ -39,7 +40,7 @@ export function redactLetter(letter: DeadLetter, placeholder: string = redacted)
   }
 }
 
-export function redactSchedule(schedule: Schedule): Schedule {
+export function redactSchedule(schedule: ScheduleStatus): ScheduleStatus {
   const { last } = schedule
   return last?.error == null ? schedule : { ...schedule, last: { ...last, error: redacted } }
 }

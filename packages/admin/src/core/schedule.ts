@@ -1,27 +1,10 @@
+import type { ScheduleStatus, StoredSchedule } from '@nodosum/kernel/internal'
 import type { Job, Queue } from './job.ts'
-
-/** A schedule as the cluster runs it; see `node.schedules`. Times are Unix milliseconds. */
-export interface Schedule {
-  readonly name: string
-  readonly cron: string | null
-  readonly timeZone: string | null
-  readonly everyMs: number | null
-  readonly isPaused: boolean
-  readonly nextMs: number | null
-  readonly unfinished: readonly string[]
-  readonly last: {
-    readonly plannedMs: number
-    readonly finishedMs: number
-    readonly outcome: 'succeeded' | 'failed' | 'cancelled'
-    readonly error: string | null
-  } | null
-  readonly nodes: readonly string[]
-}
 
 /** The schedules of the whole cluster. */
 export interface ScheduleReport {
   readonly atMs: number
-  readonly schedules: readonly (Schedule & {
+  readonly schedules: readonly (ScheduleStatus & {
     /** The job of the oldest unfinished tick, with its last failure. Null if there is none, or it was not found. */
     readonly current: Pick<Job, 'state' | 'attempts' | 'acceptedMs' | 'runAtMs' | 'failures'> | null
   })[]
@@ -39,46 +22,25 @@ export interface ScheduleReport {
 
 /** One page of the schedules that `jobs.setSchedule` has stored. */
 export interface StoredSchedulePage {
-  readonly schedules: readonly (Pick<Schedule, 'cron' | 'timeZone' | 'everyMs'> & {
-    readonly id: string
-    readonly application: string
-    readonly method: string
-    /** While paused, the tick that would follow a resume. */
-    readonly nextMs: number
-    readonly isPaused?: true | undefined
-    readonly payload: unknown
-    readonly group?: string | undefined
-    /** Its newest job, if that was recorded. */
-    readonly lastRun?:
-      | {
-          readonly messageId: string
-          readonly state: Job['state'] | 'completed' | 'cancelled' | 'unknown'
-          readonly plannedMs: number
-          readonly finishedMs?: number | undefined
-          readonly durationMs?: number | undefined
-          readonly errorCode?: string | undefined
-        }
-      | undefined
-  })[]
+  readonly schedules: readonly StoredSchedule[]
   /** The `after` cursor for the next page; null on the last page. */
   readonly next: string | null
   /** Set if the access rules limit this node to the jobs that it may send. Others are omitted. */
   readonly isRestricted?: true | undefined
 }
 
+export interface StoredScheduleQuery {
+  readonly application?: string | undefined
+  readonly method?: string | undefined
+  readonly after?: string | undefined
+  readonly limit: number
+}
+
 type ScheduleNames = Readonly<Record<'application' | 'method' | 'id', string>>
 
 /** Finds and changes stored schedules by name, without their contracts. */
 export interface StoredScheduleEditor {
-  list(
-    page: {
-      readonly application?: string | undefined
-      readonly method?: string | undefined
-      readonly after?: string | undefined
-      readonly limit: number
-    },
-    search: string,
-  ): Promise<StoredSchedulePage>
+  list(page: StoredScheduleQuery, search: string): Promise<StoredSchedulePage>
   /** Resolves with the next ticks, or with null if the schedule is unknown. */
   retime(
     schedule: ScheduleNames,

@@ -1,10 +1,5 @@
-import {
-  type CanaryCounts,
-  type CanaryLimits,
-  type CanaryReport,
-  type CanaryWatch,
-  compareCalls,
-} from '../core/canary-report.ts'
+import type { CanaryCounts, CanaryWatch } from '@nodosum/kernel/internal'
+import { type CanaryLimits, type CanaryReport, compareCalls } from '../core/canary-report.ts'
 import { isPresent } from '../core/node-report.ts'
 import { isObject } from '../core/peer-protocol.ts'
 import type { AdminNode } from '../ports.ts'

@@ -1,4 +1,5 @@
 import { NodosumError } from '@nodosum/kernel'
+import type { JobStoreNodes } from '@nodosum/kernel/internal'
 import type {
   DeadLetter,
   DeadLetterOperation,
@@ -23,22 +24,20 @@ const failuresPerStoreMax = 3
 
 const deniedPrefix = 'ERR_NODOSUM_ACL_DENIED: '
 
-/** The start of a page: a store, a position in it, and whether a shared store has been listed already. */
 const skipReason =
   'A job that ran a step after isLastAttempt was true may have undone earlier steps, as with a refund. To replay one anyway, run nodosum dead-letters replay ID --force'
 
+/** The start of a page: a store, a position in it, and whether a shared store has been listed already. */
 interface Cursor {
   readonly store: string
   readonly position: number
   readonly skipsShared: boolean
 }
 
-interface Store {
+interface Store extends Omit<JobStoreNodes, 'sharedId'> {
   /** The id of its only node, or `!` and its shared id, which sorts before all node ids. */
   readonly key: string
   readonly isShared: boolean
-  readonly nodes: readonly string[]
-  readonly problem: string | null
 }
 
 interface StoreAnswer {

@@ -1,5 +1,6 @@
 import { type ControlCaller, isNodosumError } from '@nodosum/kernel'
-import type { JobData, KeptJob } from '../core/job.ts'
+import type { JobData } from '@nodosum/kernel/internal'
+import type { KeptJob } from '../core/job.ts'
 import { payloadsRemedy } from '../core/redaction.ts'
 import type { AdminNode } from '../ports.ts'
 import type { Deadline } from './deadline.ts'

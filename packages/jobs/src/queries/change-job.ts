@@ -1,7 +1,8 @@
 /** Cancels, reschedules or stops one job of this node's store. */
 import type { DeadLetter, JobRecord, StoredJob } from '@nodosum/kernel'
+import type { Job } from '@nodosum/kernel/internal'
 import { isGeneratedId, uniqueKeyOf } from '../records/job-ids.ts'
-import { finishedStatus, type Job } from '../records/job-status.ts'
+import { finishedStatus } from '../records/job-status.ts'
 import { outcomeRecord } from '../records/kept-job.ts'
 import { runOf } from '../records/stored-schedule.ts'
 import { changePending, findPending, withPayloads } from '../store/any-store.ts'

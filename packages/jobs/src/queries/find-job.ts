@@ -1,14 +1,9 @@
 /** Looks up a job's status in this node's store. */
 
 import type { DeadLetter, StoredJob } from '@nodosum/kernel'
+import type { Job, JobLabels } from '@nodosum/kernel/internal'
 import { isGeneratedId, replacedIdOf, uniqueKeyIn, uniqueKeyOf } from '../records/job-ids.ts'
-import {
-  type EncodedStatus,
-  type Job,
-  type JobLabels,
-  labelsOf,
-  type Progress,
-} from '../records/job-status.ts'
+import { type EncodedStatus, labelsOf, type Progress } from '../records/job-status.ts'
 import { outcomeIn } from '../store/any-store.ts'
 import type { FoundJob } from '../waiters/job-waiters.ts'
 import { authorizeJob } from './job-access.ts'

@@ -1,7 +1,6 @@
 /** Decides who may read and change jobs, and audits the changes. */
 import { type Audit, type NodeId, NodosumError } from '@nodosum/kernel'
-import type { AuditAction, ControlAccess } from '@nodosum/kernel/internal'
-import type { Job } from '../records/job-status.ts'
+import type { AuditAction, ControlAccess, Job } from '@nodosum/kernel/internal'
 import type { AccessDecision, AccessRules } from './ports.ts'
 
 export interface AccessContext {

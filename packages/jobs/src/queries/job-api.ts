@@ -1,6 +1,15 @@
 /** The types of `node.jobs`. */
 import type { AbortSignal, DatabaseClient, JobCounts, JobState } from '@nodosum/kernel'
-import type { Job, JobLabels, JobStatus, KeptState, ListedJob } from '../records/job-status.ts'
+import type {
+  BulkOptions,
+  Job,
+  JobLabels,
+  JobListOptions,
+  JobSelection,
+  KeptState,
+  StoredSchedule,
+} from '@nodosum/kernel/internal'
+import type { JobStatus, ListedJob } from '../records/job-status.ts'
 
 /** The part of a Standard Schema that carries its types. */
 interface Typed<Input, Output> {
@@ -31,35 +40,6 @@ export type JobQueue =
   | QueuedMethod
   | { readonly application: string; readonly method?: string | undefined }
 
-/** Selects the jobs that match all of its fields. */
-export interface JobSelection extends JobLabels {
-  /** The caller's own id. */
-  readonly id?: string | undefined
-  /** Compared with the time at which a job finished, or else was enqueued. */
-  readonly since?: Date | undefined
-  /** Like `since`, but this time itself is excluded. */
-  readonly until?: Date | undefined
-}
-
-/** The filters and the page of `jobs.list`. */
-export interface JobListOptions<State = JobState | KeptState> extends JobSelection {
-  readonly application?: string | undefined
-  readonly method?: string | undefined
-  /** Default: `waiting`, `delayed`, `running` and `retrying`. */
-  readonly state?: State | undefined
-  /**
-   * Merges all stores and states by the time at which a job finished, or else was enqueued. The unfinished jobs of one
-   * store stay in the reverse order of their insertion.
-   */
-  readonly newestFirst?: boolean | undefined
-  /** Adds each job's `payload`, unless the job finishes during the call. A page ends early after 16 MiB. */
-  readonly withPayloads?: boolean | undefined
-  /** Default: 100; at most 1,000. */
-  readonly limit?: number | undefined
-  /** The `next` of the previous page. */
-  readonly after?: string | undefined
-}
-
 /** Like `JobListOptions`, but also for several states. */
 export interface JobPageOptions<State = JobState | KeptState>
   extends Omit<JobListOptions, 'state'> {
@@ -83,14 +63,6 @@ export interface JobList<State = JobState | KeptState> {
   readonly isRestricted?: true | undefined
 }
 
-export interface BulkOptions<State> {
-  /** Only the jobs of this group. An explicit `undefined` is rejected, because it would select all groups. */
-  readonly group?: string
-  readonly state?: State | undefined
-  /** Counts the matches without changing them. */
-  readonly dryRun?: boolean | undefined
-}
-
 /** The timing of a stored schedule: either `cron` or `everyMs`. Its jobs have the options of their method. */
 export interface StoredScheduleOptions extends InTransaction {
   /** Unique within the method, such as a tenant's id. */
@@ -106,36 +78,6 @@ export interface StoredScheduleOptions extends InTransaction {
   /** Ticks with the same key run one at a time, in order. */
   readonly orderingKey?: string | undefined
   readonly headers?: Readonly<Record<string, string>> | undefined
-}
-
-/** A schedule that `jobs.setSchedule` has stored. */
-export interface StoredSchedule<Payload = unknown> {
-  readonly id: string
-  readonly application: string
-  readonly method: string
-  readonly cron: string | null
-  readonly timeZone: string | null
-  readonly everyMs: number | null
-  /** The next tick, in milliseconds since the Unix epoch. While paused, the tick that would follow a resume. */
-  readonly nextMs: number
-  readonly isPaused?: true | undefined
-  readonly payload: Payload
-  readonly group?: string | undefined
-  /** Its newest job. Absent before the first one, and if it was stored by a release that recorded no runs. */
-  readonly lastRun?:
-    | {
-        readonly messageId: string
-        /** `unknown` if the job is gone and no outcome was recorded. */
-        readonly state: JobState | 'completed' | 'cancelled' | 'unknown'
-        /** The time of its tick, or of the call of `runSchedule`. */
-        readonly plannedMs: number
-        readonly finishedMs?: number | undefined
-        /** For a completed job: the time since its first run started. */
-        readonly durationMs?: number | undefined
-        /** For a dead job: the `reason` of its dead letter. */
-        readonly errorCode?: string | undefined
-      }
-    | undefined
 }
 
 /** The calls for single jobs and stored schedules. An `id` is the one that `enqueue` resolved with. */

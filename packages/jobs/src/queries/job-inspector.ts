@@ -6,17 +6,24 @@ import {
   type MessageStore,
   type NodeId,
 } from '@nodosum/kernel'
+import type {
+  JobData,
+  JobListOptions,
+  JobMethod,
+  JobStoreNodes,
+  KeptState,
+  MissingNode,
+} from '@nodosum/kernel/internal'
 import { membersOf } from '@nodosum/messaging/internal'
 import { decodeResult } from '../records/job-results.ts'
-import type { JobStatus, KeptState } from '../records/job-status.ts'
+import type { JobStatus } from '../records/job-status.ts'
 import { decodeValue, unstorable } from '../records/job-values.ts'
 import { openedValue } from '../records/kept-job.ts'
 import type { FoundJob } from '../waiters/job-waiters.ts'
 import type { WorkerLimit } from '../workers/worker-slots.ts'
 import { type AccessContext, denialOf, isRestricted } from './job-access.ts'
-import type { JobList, JobListOptions } from './job-api.ts'
-import type { JobAddress } from './job-arguments.ts'
-import { checkMessageId } from './job-arguments.ts'
+import type { JobList } from './job-api.ts'
+import { checkMessageId, type JobAddress } from './job-arguments.ts'
 import { JobLists, type JobListsDependencies } from './job-lists.ts'
 import { ClusterJobs, type ClusterJobsDependencies } from './jobs.ts'
 import type { ParseEnvelope } from './ports.ts'
@@ -33,26 +40,6 @@ const scansMax = 40
 /** During a deploy, the workers of an application can differ in their methods. */
 const workersAsked = 3
 const methodsTimeoutMs = 3_000
-
-/** A method that can have jobs. `isJob` is set if it was declared with `job()`. */
-type Method = { readonly application: string; readonly method: string; readonly isJob: boolean }
-
-/** The nodes that are missing from a result, each with the reason. */
-type Missing = { readonly node: string; readonly reason: string }[]
-
-/** A store, with the nodes to ask for it in order. Without `sharedId`, its node may still share it. */
-interface Store {
-  readonly sharedId: string | null
-  readonly nodes: readonly string[]
-  /** Why none of the nodes can be asked. */
-  readonly problem: string | null
-}
-
-interface JobData {
-  payload: unknown
-  headers: object
-  to: unknown
-}
 
 interface JobInspectorDependencies
   extends ClusterJobsDependencies,
@@ -90,7 +77,7 @@ export class JobInspector {
   }
 
   /** Asks workers for the methods whose jobs this node may read. Resolves with null if none can say. */
-  async methods(application: string): Promise<Method[] | null> {
+  async methods(application: string): Promise<JobMethod[] | null> {
     const { directory, channel, ownAccess } = this.#dependencies
     const request = { kind: 'handles', application, method: null, listsAll: true }
     const answers = await Promise.all(
@@ -119,7 +106,7 @@ export class JobInspector {
   }
 
   /** Finds the stores of the live nodes. */
-  async stores(): Promise<Store[]> {
+  async stores(): Promise<JobStoreNodes[]> {
     return (await this.#stores.all()).map(({ id, nodes, error }) => {
       const problem = error === null ? null : reasonOf(nodes[0], error)
       return { sharedId: id.startsWith('@') ? null : id, nodes, problem }
@@ -127,7 +114,7 @@ export class JobInspector {
   }
 
   /** Names the members whose store no live node can read. */
-  unreachable(): Missing {
+  unreachable(): MissingNode[] {
     return this.#stores.unreachable()
   }
 
@@ -138,10 +125,10 @@ export class JobInspector {
    */
   async reports(
     application: string | undefined,
-  ): Promise<{ reports: (JobReport & { readonly node: string })[]; missing: Missing }> {
+  ): Promise<{ reports: (JobReport & { readonly node: string })[]; missing: MissingNode[] }> {
     const { channel } = this.#dependencies
     const query = { verb: 'report', application } as const
-    const missing: Missing = []
+    const missing: MissingNode[] = []
     const request = async (node: NodeId, what: JobQuery) =>
       (await channel().request(node, frameOf(what), {
         timeoutMs: quickTimeoutMs,
@@ -177,7 +164,7 @@ export class JobInspector {
   async list<State extends JobState | KeptState = JobState>(
     page: JobListOptions<State> | undefined,
     payloadBytesMax?: number,
-  ): Promise<JobList<JobState | State> & { missing: Missing }> {
+  ): Promise<JobList<JobState | State> & { missing: MissingNode[] }> {
     const missing = this.unreachable()
     const jobs = new JobLists(
       {

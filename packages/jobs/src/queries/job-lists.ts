@@ -1,6 +1,6 @@
 import type { JobCounts, JobState, NodeId } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
-import { mergeCounts, noJobs } from '@nodosum/kernel/internal'
+import { type JobListOptions, type KeptState, mergeCounts, noJobs } from '@nodosum/kernel/internal'
 import {
   type CallOptions,
   callChoice,
@@ -8,9 +8,9 @@ import {
   checkCallOptions,
 } from '@nodosum/kernel/options/internal'
 import { integer, ownIdOption } from '@nodosum/messaging/internal'
-import type { KeptState, ListedJob } from '../records/job-status.ts'
+import type { ListedJob } from '../records/job-status.ts'
 import { type AskStore, countGroups, countStates, repeatsIn } from './group-counts.ts'
-import type { JobCountOptions, JobList, JobListOptions, JobPageOptions, Jobs } from './job-api.ts'
+import type { JobCountOptions, JobList, JobPageOptions, Jobs } from './job-api.ts'
 import { applicationOption, queueOptions } from './job-arguments.ts'
 import { selectionOf, selectionOptions } from './job-selection.ts'
 import { type AskKept, mergeKept } from './kept-pages.ts'

@@ -1,6 +1,7 @@
 /** The calls that address a job by its method and id. A node and a client of the database share them. */
 
 import type { DatabaseClient } from '@nodosum/kernel'
+import type { Job } from '@nodosum/kernel/internal'
 import {
   type CallOptions,
   callFlag,
@@ -16,13 +17,12 @@ import {
 } from '@nodosum/messaging/internal'
 import { invalid } from '../job-errors.ts'
 import { decodeResult } from '../records/job-results.ts'
-import type { Job, JobStatus } from '../records/job-status.ts'
+import type { JobStatus } from '../records/job-status.ts'
 import { decodeValue } from '../records/job-values.ts'
 import type { FoundJob, JobWaiters } from '../waiters/job-waiters.ts'
 import { loggedName } from './job-access.ts'
 import type { InTransaction, JobLookups, QueuedMethod } from './job-api.ts'
-import type { JobAddress } from './job-arguments.ts'
-import { addressOf, checkMessageId, dueMsOf, isMethod } from './job-arguments.ts'
+import { addressOf, checkMessageId, dueMsOf, isMethod, type JobAddress } from './job-arguments.ts'
 import type { FoundPayload } from './job-payload.ts'
 import { decoded } from './list-jobs.ts'
 import type { JobQuery } from './query-table.ts'

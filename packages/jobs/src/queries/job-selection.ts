@@ -1,9 +1,9 @@
 /** The filters that lists and changes of many jobs share. */
 import { types } from 'node:util'
+import type { JobLabels, JobSelection } from '@nodosum/kernel/internal'
 import type { CallOption, CallOptions } from '@nodosum/kernel/options/internal'
 import { ownIdOption } from '@nodosum/messaging/internal'
-import type { JobLabels, ListedJob } from '../records/job-status.ts'
-import type { JobSelection } from './job-api.ts'
+import type { ListedJob } from '../records/job-status.ts'
 
 /** A `JobSelection` as it is sent to a store's node. */
 export interface Selection extends JobLabels {

@@ -1,9 +1,10 @@
 /** Lists and purges the kept jobs of this node's store, one page per request. */
 
 import { type JobCounts, type JobRecord, type KeptLists, NodosumError } from '@nodosum/kernel'
+import type { JobLabels, KeptState } from '@nodosum/kernel/internal'
 import { withoutStack } from '../engine/retry-policy.ts'
 import { isGeneratedId, recordIdsOf } from '../records/job-ids.ts'
-import type { EncodedStatus, JobLabels, KeptState, ListedJob } from '../records/job-status.ts'
+import type { EncodedStatus, ListedJob } from '../records/job-status.ts'
 import { bytesOf } from '../records/job-values.ts'
 import {
   enlistOutcomes,

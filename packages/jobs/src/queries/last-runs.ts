@@ -1,7 +1,7 @@
 /** Reads what became of the last job of each stored schedule. */
 import type { ScheduleRow, StoredRun } from '@nodosum/kernel'
+import type { StoredSchedule } from '@nodosum/kernel/internal'
 import type { EncodedStatus } from '../records/job-status.ts'
-import type { StoredSchedule } from './job-api.ts'
 import type { QueryContext } from './query-context.ts'
 
 type LastRun = StoredSchedule['lastRun']

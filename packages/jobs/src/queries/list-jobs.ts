@@ -1,8 +1,9 @@
 /** One store's part of a list of unfinished or dead jobs: how its node answers, and how the caller reads that. */
 import type { JobState } from '@nodosum/kernel'
 import type { EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
+import type { Job } from '@nodosum/kernel/internal'
 import { withoutStack } from '../engine/retry-policy.ts'
-import type { Job, ListedJob } from '../records/job-status.ts'
+import type { ListedJob } from '../records/job-status.ts'
 import { denialOf } from './job-access.ts'
 import { isMatch, listedJob, type Row, readRows, type Scan, scanPageSize } from './job-scan.ts'
 import type { QueryContext } from './query-context.ts'

@@ -1,7 +1,7 @@
 /** Reads the unfinished, dead or kept jobs of this node's store, newest first, one part of a page per request. */
 
 import type { JobState } from '@nodosum/kernel'
-import type { KeptState } from '../records/job-status.ts'
+import type { KeptState } from '@nodosum/kernel/internal'
 import { finishedMsIn } from '../records/kept-job.ts'
 import { hintOf, type Row, scanPageSize } from './job-scan.ts'
 import type { Selection } from './job-selection.ts'

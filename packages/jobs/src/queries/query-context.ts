@@ -6,9 +6,9 @@ import type {
   MessageStore,
   StoredJob,
 } from '@nodosum/kernel'
+import type { Job } from '@nodosum/kernel/internal'
 import type { Located } from '../engine/workers.ts'
 import type { JobWriter } from '../enqueue/store-jobs.ts'
-import type { Job } from '../records/job-status.ts'
 import type { QueueOfLetter } from '../records/revive-letters.ts'
 import type { StoredCall } from '../records/stored-call.ts'
 import type { StoreCount } from '../stats/store-counter.ts'

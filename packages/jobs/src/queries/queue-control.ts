@@ -8,24 +8,22 @@ import {
   newBootId,
   type Scheduler,
 } from '@nodosum/kernel'
-import { listNames } from '@nodosum/kernel/internal'
+import { type BulkOptions, type Job, listNames } from '@nodosum/kernel/internal'
 import { callChoice, callFlag, checkCallOptions } from '@nodosum/kernel/options/internal'
 import type { MessageMethod } from '@nodosum/messaging'
 import { membersOf, ownIdOption } from '@nodosum/messaging/internal'
 import type { Producer } from '../enqueue/enqueue-calls.ts'
 import { invalid } from '../job-errors.ts'
-import type { Job } from '../records/job-status.ts'
 import { requireShared } from '../store/require-shared.ts'
 import type { BulkAnswer, BulkRequest } from './change-all.ts'
 import { authorizeJob, loggedName, writeAudit } from './job-access.ts'
-import type { BulkOptions, JobQueue, Jobs, QueuedMethod } from './job-api.ts'
+import type { JobQueue, Jobs, QueuedMethod } from './job-api.ts'
 import { addressOf, checkMessageId, isMethod, type QueueNames, queueOf } from './job-arguments.ts'
 import type { JobLookupsDependencies } from './job-lookups.ts'
 import { selectionOf, selectionOptions } from './job-selection.ts'
 import { purgePages } from './kept-pages.ts'
 import type { QueryContext } from './query-context.ts'
-import type { CurrentOptions } from './refresh-options.ts'
-import { currentOptionsOf } from './refresh-options.ts'
+import { type CurrentOptions, currentOptionsOf } from './refresh-options.ts'
 import { StoreFinder, type StoreFinderDependencies } from './store-finder.ts'
 
 /** Each poll reads all pauses. */

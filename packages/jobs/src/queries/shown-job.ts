@@ -1,8 +1,9 @@
 /** Turns a row into the job that a caller sees. */
 import { type DeadLetter, NodosumError, type StoredJob } from '@nodosum/kernel'
+import type { Job } from '@nodosum/kernel/internal'
 import { isInDoubt } from '../engine/retry-policy.ts'
 import type { Located } from '../engine/workers.ts'
-import { type Job, jobOf } from '../records/job-status.ts'
+import { jobOf } from '../records/job-status.ts'
 import type { QueryContext } from './query-context.ts'
 
 export function shownJob(stored: StoredJob | DeadLetter, context: QueryContext): Job {

@@ -1,6 +1,6 @@
 /** The figures that a node has of its store without a scan of its own. */
 import type { JobReport } from '@nodosum/kernel'
-import type { Job } from '../records/job-status.ts'
+import type { Job } from '@nodosum/kernel/internal'
 import type { StoreCount } from '../stats/store-counter.ts'
 import { denialOf, isDeniedAdmin } from './job-access.ts'
 import type { QueryContext } from './query-context.ts'

@@ -1,6 +1,6 @@
 import { newBootId, type Random, type ScheduleRow, type SharedJobs } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
-import { asciiJson } from '@nodosum/kernel/internal'
+import { asciiJson, type StoredSchedule } from '@nodosum/kernel/internal'
 import { type CallOptions, checkCallOptions } from '@nodosum/kernel/options/internal'
 import type { MessageMethod } from '@nodosum/messaging'
 import {
@@ -25,13 +25,7 @@ import { parseTiming, timingOptions } from '../schedules/definition.ts'
 import { ticksFrom, ticksOf } from '../schedules/timing.ts'
 import { requireShared } from '../store/require-shared.ts'
 import { authorizeJob, authorizeSend, denialOf, writeAudit } from './job-access.ts'
-import type {
-  InTransaction,
-  JobLookups,
-  QueuedMethod,
-  StoredSchedule,
-  StoredScheduleOptions,
-} from './job-api.ts'
+import type { InTransaction, JobLookups, QueuedMethod, StoredScheduleOptions } from './job-api.ts'
 import { addressOf, queueOptions } from './job-arguments.ts'
 import { lastRunsOf } from './last-runs.ts'
 import type { QueryContext } from './query-context.ts'

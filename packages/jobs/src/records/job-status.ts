@@ -1,50 +1,9 @@
 /** What users see of a job, and how that is kept once the job has finished. */
 
-import type { DeadLetter, FailedDelivery, JobState, StoredJob } from '@nodosum/kernel'
-import { shownExpiry } from '@nodosum/kernel/internal'
+import type { DeadLetter, JobState, StoredJob } from '@nodosum/kernel'
+import { type Job, type JobLabels, type KeptState, shownExpiry } from '@nodosum/kernel/internal'
 import type { RunHistory } from './run-history.ts'
 import type { JobFeatures } from './stored-call.ts'
-
-/** A job that has not finished. Times are milliseconds since the Unix epoch. */
-export interface Job {
-  /** The id that `send` resolved with. */
-  readonly messageId: string
-  readonly application: string
-  /** The contract method; null for an untyped message. */
-  readonly method: string | null
-  readonly state: JobState
-  /** The node that read the job from its store. */
-  readonly node: string
-  /** For a running job: the node that runs it, and when this attempt started. Absent if they are not known. */
-  readonly worker?: string | undefined
-  readonly startedMs?: number | undefined
-  /** When the job's first run started. Set once a run has failed, or has been postponed or interrupted. */
-  readonly firstStartedMs?: number | undefined
-  readonly priority: number
-  /** The attempts so far, including a running one. */
-  readonly attempts: number
-  /** Null if the job's encryption key is missing. */
-  readonly deliveriesMax: number | null
-  /** Oldest first. A list has only the last one, without its stack. */
-  readonly failures: readonly FailedDelivery[]
-  readonly acceptedMs: number
-  /** When the next attempt is or was due. Null for a running or dead job. */
-  readonly runAtMs: number | null
-  /** Null if the job never expires. */
-  readonly expiresMs: number | null
-  readonly payloadBytes: number
-}
-
-/** The states of a job that has finished within its method's `keepMs`. */
-export type KeptState = 'completed' | 'cancelled'
-
-/** The names that a job shares with others. They are application data. */
-export interface JobLabels {
-  /** The `group` of its `enqueue` or stored schedule. */
-  readonly group?: string | undefined
-  /** The id of the stored schedule that has enqueued it. */
-  readonly scheduleId?: string | undefined
-}
 
 /** A job of `jobs.list`. */
 export interface ListedJob<State = JobState | KeptState> extends Omit<Job, 'state'>, JobLabels {

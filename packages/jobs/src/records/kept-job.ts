@@ -2,8 +2,8 @@
 
 import { createHash } from 'node:crypto'
 import { type JobRecord, type KeptLists, NodosumError } from '@nodosum/kernel'
-import { asciiJson } from '@nodosum/kernel/internal'
-import { type EncodedStatus, type JobLabels, labelsOf, type ShownEnvelope } from './job-status.ts'
+import { asciiJson, type JobLabels } from '@nodosum/kernel/internal'
+import { type EncodedStatus, labelsOf, type ShownEnvelope } from './job-status.ts'
 
 const timeDigits = 14
 const tagLength = 22

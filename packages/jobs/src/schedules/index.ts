@@ -1,2 +1,3 @@
+export type { ScheduleStatus, Schedules } from '@nodosum/kernel/internal'
 export type { ScheduleContext, ScheduleOptions } from './definition.ts'
-export { ScheduleService, type ScheduleStatus, type Schedules } from './schedule-service.ts'
+export { ScheduleService } from './schedule-service.ts'

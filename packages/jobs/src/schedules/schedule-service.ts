@@ -1,5 +1,11 @@
 import { type HealthCheck, NodosumError } from '@nodosum/kernel'
-import { healthCheck, newAbortController, schedulePrefix } from '@nodosum/kernel/internal'
+import {
+  healthCheck,
+  newAbortController,
+  type ScheduleStatus,
+  type Schedules,
+  schedulePrefix,
+} from '@nodosum/kernel/internal'
 import { checkFunction, described } from '@nodosum/kernel/options/internal'
 import { invalid } from '../job-errors.ts'
 import {
@@ -11,52 +17,9 @@ import {
 import { Planner } from './planner.ts'
 import type { ScheduleDependencies } from './ports.ts'
 import { type DeclaredSchedule, scheduleProblem } from './schedule-health.ts'
-import {
-  clockSkewMaxMs,
-  jobIdOf,
-  type State,
-  StateRegister,
-  type TickResult,
-  unfinishedMax,
-} from './state.ts'
+import { clockSkewMaxMs, jobIdOf, type State, StateRegister, unfinishedMax } from './state.ts'
 import { TickRunner } from './tick-runner.ts'
 import { ticksOf } from './timing.ts'
-
-/** A schedule as the cluster runs it. Times are milliseconds since the Unix epoch. */
-export interface ScheduleStatus {
-  readonly name: string
-  /** The timing in effect. All three are null until a node has started to plan the schedule. */
-  readonly cron: string | null
-  readonly timeZone: string | null
-  readonly everyMs: number | null
-  readonly isPaused: boolean
-  /** The next tick, which is in the past if the schedule is behind. Null while it is paused. */
-  readonly nextMs: number | null
-  /** The job ids of the ticks that are waiting, running or retrying. */
-  readonly unfinished: readonly string[]
-  readonly last: TickResult | null
-  /** The live nodes that declare the schedule. */
-  readonly nodes: readonly string[]
-}
-
-/**
- * Manages the schedules that live nodes declare. A call rejects with `CONFIG_INVALID` for any other name, and
- * with the errors of a register.
- */
-export interface Schedules {
-  /** Lists the schedules by name. */
-  list(): Promise<readonly ScheduleStatus[]>
-  /**
-   * Adds a tick now, even while paused, and resolves with the id that its job will have.
-   *
-   * @throws `LIMIT_PENDING` if 100 ticks are unfinished
-   */
-  trigger(name: string): Promise<string>
-  /** Stops new ticks on all nodes, across restarts. Unfinished ticks continue. */
-  pause(name: string): Promise<void>
-  /** Continues with the next tick from now. The ticks of the pause do not run. */
-  resume(name: string): Promise<void>
-}
 
 /** The schedules of one node. */
 export class ScheduleService implements Schedules {

@@ -1,18 +1,10 @@
 /** The register of a schedule. It decides which ticks exist and which have finished; jobs only run them. */
-import { shortText } from '@nodosum/kernel/internal'
+import { shortText, type TickResult } from '@nodosum/kernel/internal'
 import type { ScheduleDependencies, ScheduleRegister } from './ports.ts'
 import type { Timing } from './timing.ts'
 
 /** The planned time in Unix milliseconds, negated for a manual tick. Numbers keep the register small. */
 export type Tick = number
-
-/** The result of a finished tick. */
-export interface TickResult {
-  readonly plannedMs: number
-  readonly finishedMs: number
-  readonly outcome: 'succeeded' | 'failed' | 'cancelled'
-  readonly error: string | null
-}
 
 export interface State {
   /** Null until the first planner has started. */

@@ -7,6 +7,8 @@ import {
 } from '@nodosum/kernel'
 import { PayloadCodec } from '@nodosum/kernel/codec'
 import {
+  type CanaryCounts,
+  type CanaryWatch,
   callListener,
   errorFields,
   type MemberSource,
@@ -32,21 +34,21 @@ import type { PublishCall } from '../contracts/publish-call.ts'
 import { Subscribers } from '../contracts/subscribers.ts'
 import type { TopicCalls } from '../contracts/topic-calls.ts'
 import type { TypedCalls } from '../contracts/typed-calls.ts'
-import type { Environment } from '../environment/environment.ts'
-import { createEnvironment } from '../environment/environment.ts'
+import { createEnvironment, type Environment } from '../environment/environment.ts'
 import { MovingKeys } from '../idempotency/moving-keys.ts'
 import { PeerLinks } from '../links/peer-links.ts'
 import { HandlerMiddleware } from '../middleware/handler-middleware.ts'
-import type { Metadata } from '../middleware/outgoing-middleware.ts'
-import { OutgoingChain } from '../middleware/outgoing-middleware.ts'
+import { type Metadata, OutgoingChain } from '../middleware/outgoing-middleware.ts'
 import { applicationDefaults, type MessagingOptions } from '../options.ts'
 import type { MemorySnapshot } from '../overload/memory-budget.ts'
 import type { ApplicationSnapshot, Undelivered } from '../policy/application-snapshot.ts'
 import type { AccessRules, Session, Sessions } from '../ports.ts'
-import type { CapturedMessage } from '../receive/handoff-check.ts'
-import { checkLeftMessage, type LeftMessage } from '../receive/handoff-check.ts'
+import {
+  type CapturedMessage,
+  checkLeftMessage,
+  type LeftMessage,
+} from '../receive/handoff-check.ts'
 import { type StateCluster, StateRegistry } from '../state/state-registry.ts'
-import type { CanaryCounts, CanaryWatch } from '../stats/canary-counters.ts'
 import { joinedTracing } from '../stats/joined-tracing.ts'
 import type { PendingRequest } from '../stats/oldest-requests.ts'
 import { PeerTraffic, type PeerTrafficSnapshot } from '../stats/peer-traffic.ts'

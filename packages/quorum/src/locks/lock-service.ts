@@ -1,6 +1,11 @@
 import { type AbortSignal, type HealthProblem, NodosumError } from '@nodosum/kernel'
-import type { IdleWatch, TableSizes } from '@nodosum/kernel/internal'
-import { newAbortController, within } from '@nodosum/kernel/internal'
+import {
+  type IdleWatch,
+  type LockActivity,
+  newAbortController,
+  type TableSizes,
+  within,
+} from '@nodosum/kernel/internal'
 import type { LockHint } from '../core/hints.ts'
 import type { HeldLease, Lease } from './lease.ts'
 import { releaseEach } from './lease-set.ts'
@@ -12,18 +17,6 @@ export interface HeldLock {
   readonly name: string
   readonly token: number
   readonly sinceMs: number
-}
-
-/** This node's part in one lock. Times are Unix milliseconds. */
-export interface LockActivity {
-  readonly name: string
-  readonly lease: Omit<HeldLock, 'name'> | null
-  readonly waiters: number
-  readonly waitingSinceMs: number | null
-  /** The holder that the waiters' last poll found. */
-  readonly blockedBy: string | null
-  /** Set for a singleton that keeps crashing or cannot take part in its election. */
-  readonly problem: string | null
 }
 
 interface LockServiceDependencies

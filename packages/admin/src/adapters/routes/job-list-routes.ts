@@ -1,5 +1,6 @@
+import type { MissingNode } from '@nodosum/kernel/internal'
 import { z } from 'zod'
-import type { JobGroups, MissingNode } from '../../core/job.ts'
+import type { JobGroups } from '../../core/job.ts'
 import type { AdminService } from '../../driver/admin-service.ts'
 import type { Deadline } from '../../driver/deadline.ts'
 import { payloadRefusals, redactJobs } from '../../driver/job-redaction.ts'

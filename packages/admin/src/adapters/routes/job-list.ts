@@ -1,5 +1,6 @@
+import type { JobListOptions } from '@nodosum/kernel/internal'
 import type { JobPage, KeptJob } from '../../core/job.ts'
-import type { JobInspector, JobListQuery } from '../../ports.ts'
+import type { JobInspector } from '../../ports.ts'
 import { previewLine } from '../payload-preview.ts'
 
 /** A preview needs the whole payload decoded, so this bounds the cost of a page. */
@@ -8,7 +9,7 @@ const previewedBytesMax = 32_768
 /** Reads one page, with own ids and previews. The rows still have to pass `redactJobs`. */
 export async function listJobs(
   lister: Pick<JobInspector, 'list'>,
-  query: JobListQuery,
+  query: JobListOptions,
 ): Promise<JobPage<KeptJob>> {
   const page = await (query.withPayloads
     ? lister.list(query, previewedBytesMax)

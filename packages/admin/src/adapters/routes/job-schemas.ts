@@ -1,8 +1,9 @@
 /** The responses of the job routes. */
 
 import type { JobCounts, JobState } from '@nodosum/kernel'
+import type { MissingNode } from '@nodosum/kernel/internal'
 import { z } from 'zod'
-import type { JobGroups, JobPage, JobResult, KeptJob, MissingNode } from '../../core/job.ts'
+import type { JobGroups, JobPage, JobResult, KeptJob } from '../../core/job.ts'
 import type { JobOverview } from '../../core/job-overview.ts'
 import { jsonDescription } from '../json-values.ts'
 import { outsiders } from './outsiders.ts'

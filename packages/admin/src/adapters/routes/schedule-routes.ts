@@ -1,9 +1,9 @@
+import type { Schedules } from '@nodosum/kernel/internal'
 import { z } from 'zod'
 import type { ScheduleReport } from '../../core/schedule.ts'
 import type { AdminService } from '../../driver/admin-service.ts'
 import { pausedQueues } from '../../driver/paused-queues.ts'
 import { declaredNames, hasStoredSchedules, readSchedules } from '../../driver/schedule-report.ts'
-import type { ClusterSchedules } from '../../ports.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { notFound, unavailable } from '../problem.ts'
 import { failure, paused } from './job-schemas.ts'
@@ -113,7 +113,7 @@ export function scheduleRoutes(service: AdminService): readonly ApiRoute[] {
   ]
 }
 
-async function requireSchedule({ node }: AdminService, name: string): Promise<ClusterSchedules> {
+async function requireSchedule({ node }: AdminService, name: string): Promise<Schedules> {
   const { schedules } = node
   if (schedules === undefined && declaredNames(node).includes(name)) {
     const detail = `This node has neither voters nor a database, so it cannot change the schedule ${name}. Use a node that declares it.`

@@ -1,0 +1,139 @@
+/** Jobs and dead letters as users see and select them. The jobs layer provides them, and the admin API shows them. */
+import type { JobState } from './job-queues.ts'
+import type { FailedDelivery } from './stored-messages.ts'
+
+/** A job that has not finished. Times are milliseconds since the Unix epoch. */
+export interface Job {
+  /** The id that `send` resolved with. */
+  readonly messageId: string
+  readonly application: string
+  /** The contract method; null for an untyped message. */
+  readonly method: string | null
+  readonly state: JobState
+  /** The node that read the job from its store. */
+  readonly node: string
+  /** For a running job: the node that runs it, and when this attempt started. Absent if they are not known. */
+  readonly worker?: string | undefined
+  readonly startedMs?: number | undefined
+  /** When the job's first run started. Set once a run has failed, or has been postponed or interrupted. */
+  readonly firstStartedMs?: number | undefined
+  readonly priority: number
+  /** The attempts so far, including a running one. */
+  readonly attempts: number
+  /** Null if the job's encryption key is missing. */
+  readonly deliveriesMax: number | null
+  /** Oldest first. A list has only the last one, without its stack. */
+  readonly failures: readonly FailedDelivery[]
+  readonly acceptedMs: number
+  /** When the next attempt is or was due. Null for a running or dead job. */
+  readonly runAtMs: number | null
+  /** Null if the job never expires. */
+  readonly expiresMs: number | null
+  readonly payloadBytes: number
+}
+
+/** The states of a job that has finished within its method's `keepMs`. */
+export type KeptState = 'completed' | 'cancelled'
+
+/** The names that a job shares with others. They are application data. */
+export interface JobLabels {
+  /** The `group` of its `enqueue` or stored schedule. */
+  readonly group?: string | undefined
+  /** The id of the stored schedule that has enqueued it. */
+  readonly scheduleId?: string | undefined
+}
+
+/** Selects the jobs that match all of its fields. */
+export interface JobSelection extends JobLabels {
+  /** The caller's own id. */
+  readonly id?: string | undefined
+  /** Compared with the time at which a job finished, or else was enqueued. */
+  readonly since?: Date | undefined
+  /** Like `since`, but this time itself is excluded. */
+  readonly until?: Date | undefined
+}
+
+/** The filters and the page of `jobs.list`. */
+export interface JobListOptions<State = JobState | KeptState> extends JobSelection {
+  readonly application?: string | undefined
+  readonly method?: string | undefined
+  /** Default: `waiting`, `delayed`, `running` and `retrying`. */
+  readonly state?: State | undefined
+  /**
+   * Merges all stores and states by the time at which a job finished, or else was enqueued. The unfinished jobs of one
+   * store stay in the reverse order of their insertion.
+   */
+  readonly newestFirst?: boolean | undefined
+  /** Adds each job's `payload`, unless the job finishes during the call. A page ends early after 16 MiB. */
+  readonly withPayloads?: boolean | undefined
+  /** Default: 100; at most 1,000. */
+  readonly limit?: number | undefined
+  /** The `next` of the previous page. */
+  readonly after?: string | undefined
+}
+
+export interface BulkOptions<State> {
+  /** Only the jobs of this group. An explicit `undefined` is rejected, because it would select all groups. */
+  readonly group?: string
+  readonly state?: State | undefined
+  /** Counts the matches without changing them. */
+  readonly dryRun?: boolean | undefined
+}
+
+/** A job that could not be delivered. Times are milliseconds since the Unix epoch. */
+export interface ListedLetter {
+  /** The id that `send` resolved with. */
+  readonly messageId: string
+  readonly application: string
+  /** The contract method; null for an untyped message. */
+  readonly method: string | null
+  /** A node id or a node selector. */
+  readonly to: unknown
+  /** The code of the error that dead-lettered the message, such as `ERR_NODOSUM_EXPIRED`. */
+  readonly reason: string
+  /** Number of delivery attempts in which the handler may have run. */
+  readonly attempts: number
+  /** Failed deliveries, oldest first; at most 100. */
+  readonly failures: readonly FailedDelivery[]
+  readonly acceptedMs: number
+  readonly diedMs: number
+  readonly payloadBytes: number
+  readonly headers: Readonly<Record<string, string>>
+  readonly correlationId: string | null
+  /** Set if the encryption key is not in `payloadKeys`: its id. Method, target and headers are unknown. */
+  readonly missingKey?: string | undefined
+  /** Pagination cursor: pass it as `after` to `list` for the next page. */
+  readonly position: number
+}
+
+/** A node whose jobs are missing from a result. */
+export interface MissingNode {
+  readonly node: string
+  readonly reason: string
+}
+
+/** The application data of a job. */
+export interface JobData {
+  readonly payload: unknown
+  readonly headers: object
+  /** A node id or a node selector. */
+  readonly to: unknown
+}
+
+/** A method that can have jobs. */
+export interface JobMethod {
+  readonly application: string
+  readonly method: string
+  /** Whether it is known to have jobs. A `message()` has them only if it is sent at least once. */
+  readonly isJob: boolean
+}
+
+/** The store of one or more live nodes. */
+export interface JobStoreNodes {
+  /** Null if the store has only one node, or if its node cannot identify it. */
+  readonly sharedId: string | null
+  /** The nodes to ask, in this order. */
+  readonly nodes: readonly string[]
+  /** Why none of them can be asked. */
+  readonly problem: string | null
+}
