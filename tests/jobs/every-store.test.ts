@@ -1,17 +1,37 @@
 // @module-tag release
 
-import { type DeadLetter, ownerOf, PermanentError, RetryAfterError } from 'nodosum'
+import {
+  type DeadLetter,
+  ownerOf,
+  PermanentError,
+  RetryAfterError,
+  type StoreSource,
+} from 'nodosum'
 import { describe, expect, it } from 'vitest'
 import { createPostgresTables, postgresStore } from '../../packages/store/src/index.ts'
 import { onePostgres } from '../../tools/test-support/src/postgres-server.ts'
-import { jobCluster, mail, numbered, postgresStores, sqliteStores, work } from './job-cluster.ts'
+import { customStore } from './custom-store.ts'
+import {
+  jobCluster,
+  mail,
+  numbered,
+  postgresStores,
+  type Stores,
+  sqliteStores,
+  work,
+} from './job-cluster.ts'
 
 const server = onePostgres()
+const customStores: Stores = async () => {
+  const sources = new Map<string, StoreSource>()
+  return (id) => sources.getOrInsertComputed(id, customStore)
+}
 const oneSlot = { handlerConcurrencyMax: 1 }
 
 describe.each([
   ['memory, on virtual time', undefined],
   ['SQLite', sqliteStores],
+  ['a custom store', customStores],
   ['PostgreSQL', postgresStores(server)],
   ['PostgreSQL that only the senders use', postgresStores(server, /^web/)],
 ])('jobs in %s', (kind, stores) => {
@@ -232,14 +252,16 @@ describe.each([
 
   it('with one ordering key run in order, also through a retry, or are rejected up front', async () => {
     const jobs = await jobCluster({
-      ...{ nodes: ['web', 'worker-1', 'worker-2'], stores },
+      nodes: ['web', 'worker-1', 'worker-2'],
+      stores,
+      sharedStore: stores === undefined,
       handle: async ({ name, context }): Promise<void> => {
         await jobs.sleep(2)
         if (name === 'a 3' && context.attempt === 1) throw new Error('busy')
       },
     })
     const blocked = jobs.send(['held', 'never'], { orderingKey: 'stuck\0' })
-    if (kind === 'SQLite')
+    if (kind === 'SQLite' || kind === 'a custom store')
       return await expect(blocked).rejects.toThrow(
         /orderingKey requires a store that all nodes share/,
       )

@@ -6,7 +6,7 @@ import type { MessageStore } from '@nodosum/kernel'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { patienceMs } from '../../../../tools/test-support/src/patience.ts'
 import { openSqliteStore } from '../../../store/src/index.ts'
-import { memoryStore } from '../../../store/src/memory/memory-store.ts'
+import { memoryStore, sharedMemoryStore } from '../../../store/src/memory/memory-store.ts'
 import type { MessageContext, MessagingOptions, SendOptions } from '../../src/index.ts'
 import { failure, gate, settle, TestCluster, type TestNode } from '../cluster.ts'
 
@@ -238,8 +238,7 @@ describe('a durable message', () => {
 describe('a message in a transaction', () => {
   it('is delivered promptly despite a steady flow of later messages', async () => {
     const cluster = new TestCluster()
-    const shared = { leaseMs: 30_000, firstTime: async () => true }
-    const openStore = async () => Object.assign(await memoryStore().open(), shared)
+    const openStore = () => sharedMemoryStore(30_000)(() => false).open()
     const sender = cluster.node('sender', {}, openStore)
     const seen: unknown[] = []
     cluster.node('receiver').orders.onMessage((payload) => void seen.push(payload))
