@@ -107,10 +107,13 @@ const bugs: readonly PlantedBug[] = [
     name: 'cannot-wait',
     says: 'A delayed message is delivered immediately.',
     plant: () =>
-      replaced(Outbox.prototype, 'enqueue', (right) => {
-        return function enqueue(this: Outbox, message) {
-          const call = message.call && { ...message.call, notBeforeMs: undefined }
-          return right.call(this, { ...message, call })
+      replaced(Outbox.prototype, 'store', (right) => {
+        return function store(this: Outbox, jobs, transaction) {
+          const early = jobs.map((job) => ({
+            ...job,
+            call: { ...job.call, notBeforeMs: undefined },
+          }))
+          return right.call(this, early, transaction)
         }
       }),
   },
