@@ -128,24 +128,13 @@ export function postgresStore(
     const reader = transaction ? new PostgresConnection(transaction, queryTimeoutMs) : connection
     const maintains = !isClient && !skipsMigrations
     try {
-      let remainder: Awaited<ReturnType<typeof prepare>>
-      try {
-        await prepareClient(reader, logger)
-        remainder = await prepare(reader, {
-          refusal: skipsMigrations || transaction ? 'this process applies none' : undefined,
-          creates: scope.createsTables ? 'empty' : undefined,
-          maintains,
-        })
-      } catch (error) {
-        // Only the pool can serve a wrapper that returns no rows, or migrate the tables.
-        const isOwn =
-          (error as Error).cause === undefined && (error as NodosumError).class === 'permanent'
-        if (transaction === undefined || !isOwn) throw error
-        connection.abandon()
-        return await open({ ...scope, transaction: undefined }, cluster)
-      }
+      await prepareClient(reader, logger)
       connection.isInTextMode = reader.isInTextMode
-      const { warning, lacksIndex } = remainder
+      const { warning, lacksIndex } = await prepare(reader, {
+        refusal: skipsMigrations || transaction ? 'this process applies none' : undefined,
+        creates: scope.createsTables ? 'empty' : undefined,
+        maintains,
+      })
       if (warning !== null) logger?.warn({ event: 'store.migration_missing' }, warning.message)
       if (maintains) await requireGrants(connection, schema)
       const storeId = await readStoreId(reader, schema)
@@ -194,11 +183,13 @@ export function postgresStore(
   }
 
   return {
-    open: async (scope) =>
-      await open(
-        scope ?? {},
-        scope === undefined ? '' : parseClusterName(scope.cluster, 'cluster'),
-      ),
+    open: async (scope) => {
+      const cluster = scope === undefined ? '' : parseClusterName(scope.cluster, 'cluster')
+      return await open(scope ?? {}, cluster).catch((error: NodosumError) => {
+        if (scope?.transaction === undefined || !needsPool(error)) throw error
+        return open({ ...scope, transaction: undefined }, cluster)
+      })
+    },
     bindTransaction: (transaction, call) =>
       BoundTransaction.during(
         {
@@ -316,6 +307,11 @@ export async function movePostgresJobs(
       deadLetters: await move(connection, 'dead_letters'),
     }
   }).catch(rethrowIdempotent)
+}
+
+/** Only the pool can serve a wrapper that returns no rows, or migrate the tables. Neither is an error of the database. */
+function needsPool({ class: kind, cause, details }: NodosumError): boolean {
+  return kind === 'permanent' && cause === undefined && details.knownClusters === undefined
 }
 
 function roleOf({ hasPayloadKeys, skipsMigrations, isClient, isDevelopment }: Scope): Role {
