@@ -13,12 +13,17 @@
 
 import { once } from 'node:events'
 import type { MessageStore, TimerHandle } from '@nodosum/kernel'
-import type { JobTerms } from '@nodosum/kernel/internal'
-import { hashText, isThenable, keepMarks, quoting, within } from '@nodosum/kernel/internal'
+import {
+  hashText,
+  isThenable,
+  type JobTerms,
+  keepMarks,
+  quoting,
+  within,
+} from '@nodosum/kernel/internal'
 import { attemptAbortReason, inRootContext } from '@nodosum/kernel/node/internal'
 import { described } from '@nodosum/kernel/options/internal'
-import type { JobMethod } from '@nodosum/messaging'
-import { RetryAfterError } from '@nodosum/messaging'
+import { type JobMethod, RetryAfterError, type Session } from '@nodosum/messaging'
 import {
   done,
   type Ending,
@@ -33,7 +38,6 @@ import { AttemptOutputs, type OutputDependencies } from './attempt-outputs.ts'
 import { DrainNotice } from './drain-notice.ts'
 import { interruptionError } from './job-frames.ts'
 import { JobSteps } from './job-steps.ts'
-import type { Holder } from './ports.ts'
 import type { WorkerDrain } from './worker-drain.ts'
 
 const yearMs = 31_536_000_000
@@ -43,6 +47,9 @@ const drainDelayMs = 100
 const stepsWaitMs = 30_000
 /** That wait ends at this share of the handler timeout, whose error would replace the handler's own. */
 const timeoutShare = 0.95
+
+/** The session with the node that holds a job's claim. It may be this node. */
+export type Holder = Pick<Session, 'peer' | 'closed' | 'isUnreachable' | 'isPeerAway'>
 
 export interface ArrivedJob {
   /** The message id. */

@@ -1,19 +1,16 @@
 import type { ApplicationId, NodeId } from '@nodosum/kernel'
-import type { TableSizes } from '@nodosum/kernel/internal'
-import { type Group, within } from '@nodosum/kernel/internal'
+import { type Group, type TableSizes, within } from '@nodosum/kernel/internal'
 import {
   type Environment,
-  type Failure,
   type JobKey,
   type KeyedWork,
+  type KeyVerdict,
   membersOf,
   ownerInGroup,
   ReadyFailure,
 } from '@nodosum/messaging/internal'
-import type { JobChannel, KeyRelease } from '../workers/job-channel.ts'
-import type { Host } from '../workers/ports.ts'
+import type { Host, KeyRelease } from '../workers/job-channel.ts'
 import { interruptionError } from './job-frames.ts'
-import type { DoneFor, KeyVerdict } from './ports.ts'
 import { RunningKeys } from './running-keys.ts'
 
 /** How long a job waits in its slot for the owner of its key, and then in its queue. */
@@ -36,10 +33,10 @@ interface KeyedJob extends JobKey {
   readonly isAtOwner: boolean
 }
 
-interface KeyReservationsDependencies extends Pick<Host, 'self' | 'directory' | 'scheduler'> {
+interface KeyReservationsDependencies
+  extends Pick<Host, 'self' | 'directory' | 'scheduler' | 'channel'> {
   /** This node's memory of idempotency keys, which jobs share with other calls. */
   readonly keyed: Pick<Environment['keyed'], 'verdictOn' | 'hold'>
-  channel(): JobChannel
 }
 
 interface Granted {
@@ -89,8 +86,7 @@ export class KeyReservations {
     const ticket = ++this.#tickets
     const release = (caller: string | null): void =>
       // If this fails, the end of the session releases the key.
-      void this.#dependencies
-        .channel()
+      void this.#dependencies.channel
         .send(owner, {
           kind: 'release',
           id,
@@ -110,12 +106,12 @@ export class KeyReservations {
     }
     if (verdict === null || verdict === 'busy') throw this.#busy()
     if (verdict === 'done') return await work.repeat(undefined)
-    if (isDoneFor(verdict)) {
+    if (typeof verdict === 'object' && 'doneFor' in verdict) {
       return await work.repeat(verdict.doneFor, () => {
-        if (verdict.failure !== undefined) throw new ReadyFailure(verdict.failure as Failure)
+        if (verdict.failure !== undefined) throw new ReadyFailure(verdict.failure)
       })
     }
-    if (verdict !== 'granted') throw new ReadyFailure(verdict as Failure)
+    if (verdict !== 'granted') throw new ReadyFailure(verdict)
     try {
       await work.run()
     } catch (error) {
@@ -166,15 +162,9 @@ export class KeyReservations {
 
   async #ask(owner: NodeId, request: ReserveRequest): Promise<KeyVerdict | null> {
     try {
-      return (await this.#dependencies
-        .channel()
-        .request(owner, request, { timeoutMs })) as KeyVerdict
+      return (await this.#dependencies.channel.request(owner, request, { timeoutMs })) as KeyVerdict
     } catch {
       return null
     }
   }
-}
-
-function isDoneFor(verdict: KeyVerdict): verdict is DoneFor {
-  return typeof verdict === 'object' && 'doneFor' in verdict
 }

@@ -1,11 +1,16 @@
 import type { NodeId, TimerHandle } from '@nodosum/kernel'
 import { BoundedMap, type TableSizes, within } from '@nodosum/kernel/internal'
+import type { Directory } from '@nodosum/messaging'
 import { done, type Ending } from '../engine/ending.ts'
 import type { JobInProgress } from '../stats/stuck-jobs.ts'
-import type { Directory } from '../workers/ports.ts'
-import { type ArrivedJob, Attempt, type AttemptDependencies, type Work } from './attempt.ts'
+import {
+  type ArrivedJob,
+  Attempt,
+  type AttemptDependencies,
+  type Holder,
+  type Work,
+} from './attempt.ts'
 import { copiedFailure, refusalError } from './job-frames.ts'
-import type { Holder } from './ports.ts'
 import { SucceededJobs } from './succeeded-jobs.ts'
 
 /** Failed attempts that are remembered, in case their sender has missed the outcome. */
@@ -208,8 +213,9 @@ export class RunningJobs {
     if (terms === null) return void this.#pushed.delete(id)
     this.#running.delete(id)
     if (ending.kind === 'done') {
-      const methods = this.#succeededMs.get(application) ?? new Map<string | null, number>()
-      this.#succeededMs.set(application, methods.set(method, scheduler.nowMs()))
+      this.#succeededMs
+        .getOrInsertComputed(application, () => new Map())
+        .set(method, scheduler.nowMs())
       // The next claimant of a returned job must not find an attempt to attach to.
     } else if (ending.kind !== 'returned' || ending.why !== 'shutdown')
       this.#failures.setNewest(id, { number, error: copiedFailure(ending.error) })

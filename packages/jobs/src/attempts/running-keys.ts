@@ -1,8 +1,8 @@
 import type { ApplicationId, HandledKey, NodeId } from '@nodosum/kernel'
 import { hashText } from '@nodosum/kernel/internal'
+import type { Directory } from '@nodosum/messaging'
 import { membersOf } from '@nodosum/messaging/internal'
 import type { JobChannel } from '../workers/job-channel.ts'
-import type { Directory } from '../workers/ports.ts'
 
 /** A worker that does not respond must not stop all keyed jobs. Its own may run again anyway. */
 const timeoutMs = 2_000
@@ -32,11 +32,11 @@ export class RunningKeys {
   /** The keyed jobs that run on this node. */
   readonly own: Set<HandledKey> = new Set()
   readonly #directory: Directory
-  readonly #channel: () => JobChannel
+  readonly #channel: JobChannel
   /** By application. Only those that this node runs get here. */
   readonly #censuses = new Map<string, Census>()
 
-  constructor(directory: Directory, channel: () => JobChannel) {
+  constructor(directory: Directory, channel: JobChannel) {
     this.#directory = directory
     this.#channel = channel
   }
@@ -67,7 +67,7 @@ export class RunningKeys {
       (node) => node !== this.#directory.self,
     )
     const settled = await Promise.allSettled(
-      others.map((node) => this.#channel().request(node, request, { timeoutMs })),
+      others.map((node) => this.#channel.request(node, request, { timeoutMs })),
     )
     const replies = settled.flatMap((one) =>
       one.status === 'fulfilled' ? [one.value as RunningKeysReply] : [],

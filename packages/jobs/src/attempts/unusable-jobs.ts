@@ -3,8 +3,7 @@ import { BoundedMap, listNames, type TableSizes } from '@nodosum/kernel/internal
 import { membersOf } from '@nodosum/messaging/internal'
 import { backlogTitle } from '../problem-titles.ts'
 import type { Jobs } from '../queries/job-api.ts'
-import type { JobChannel } from '../workers/job-channel.ts'
-import type { Host } from '../workers/ports.ts'
+import type { Host } from '../workers/job-channel.ts'
 
 const methodsMax = 256
 /** The jobs of one method that are remembered, to find out when the problem is over. */
@@ -47,8 +46,7 @@ interface Unusable {
 }
 
 interface UnusableJobsDependencies
-  extends Pick<Host, 'self' | 'directory' | 'scheduler' | 'logger'> {
-  channel(): JobChannel
+  extends Pick<Host, 'self' | 'directory' | 'scheduler' | 'logger' | 'channel'> {
   readonly jobs: Pick<Jobs, 'get'>
 }
 
@@ -134,7 +132,7 @@ export class UnusableJobs {
     const request: HandlesRequest = { kind: 'handles', application, method }
     const others = membersOf(directory, application).filter((node) => node !== self)
     const answers = await Promise.allSettled(
-      others.map((node) => channel().request(node, request, { timeoutMs: askTimeoutMs })),
+      others.map((node) => channel.request(node, request, { timeoutMs: askTimeoutMs })),
     )
     // A worker that is slow may have the method.
     return answers.some((answer) => answer.status === 'rejected' || answer.value === true)

@@ -83,7 +83,7 @@ export class AwaitedJobs implements Children {
   /** Resolves with null after a failure, which must not end the wait. */
   async #request(node: NodeId, request: BorrowRequest | QueryFrame): Promise<unknown> {
     try {
-      return await this.#dependencies.channel().request(node, request, { timeoutMs })
+      return await this.#dependencies.channel.request(node, request, { timeoutMs })
     } catch {
       return null
     }

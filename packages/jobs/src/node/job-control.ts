@@ -157,7 +157,7 @@ export class JobControl {
     const { application, route, priority } = this.#checked({ ...message, isolation: 0 })
     const handlers = handlersOf(application)
     const takesJobs = handlers?.isRunning === true && !handlers.draining && !drain.isLeaving
-    if (!takesJobs || !workers.hasFreeSlot(application)) sendWake(channel(), message)
+    if (!takesJobs || !workers.hasFreeSlot(application)) sendWake(channel, message)
     if (handlers?.isRunning)
       stored.outbox?.wake({ ...message, route: String(route), priority: priority | 0 })
   }

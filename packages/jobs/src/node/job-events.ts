@@ -49,7 +49,7 @@ export class JobEvents {
         if (denialOf(event, { access: host.access(), caller }) !== null) return
         // A large result would fill the lane. Without the outcome, the waiter looks the job up at its own pace.
         const isLeftOut = caller.from !== host.self && isLargeResult(event.outcome?.result)
-        channel().trySend(caller.from, {
+        channel.trySend(caller.from, {
           kind: 'event',
           ...event,
           ...(isLeftOut && { outcome: undefined }),

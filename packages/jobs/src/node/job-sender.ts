@@ -136,7 +136,7 @@ export class JobSender implements Workers<StoredCall> {
   fetchResult({ id, application }: StoredMessage): Promise<string | undefined> {
     const { channel, directory } = this.#dependencies
     const ask = async (worker: NodeId): Promise<string> => {
-      const result = await channel().request(
+      const result = await channel.request(
         worker,
         { kind: 'result', id },
         { timeoutMs: resultTimeoutMs },

@@ -1,7 +1,7 @@
-import type { Audit, ControlCaller, HealthCheck, LockStore, MessageStore } from '@nodosum/kernel'
-import { type ControlAccess, silentAudit } from '@nodosum/kernel/internal'
+import type { ControlCaller, HealthCheck, MessageStore } from '@nodosum/kernel'
+import { silentAudit } from '@nodosum/kernel/internal'
 import type { MessagingService } from '@nodosum/messaging'
-import type { JobsHost, JobsPort } from '@nodosum/messaging/internal'
+import type { Environment, JobsPort } from '@nodosum/messaging/internal'
 import { enqueueCalls } from '../enqueue/enqueue-calls.ts'
 import type { Jobs } from '../queries/job-api.ts'
 import type { JobInspector } from '../queries/job-inspector.ts'
@@ -15,28 +15,7 @@ import { type NamedJobs, namedJobs } from './named-jobs.ts'
 import { NodeJobs } from './node-jobs.ts'
 import type { NodeProducer } from './node-producer.ts'
 import type { CallOutbox } from './node-store.ts'
-
-/** Options of {@link openJobs}. */
-export interface OpenJobsOptions {
-  /** The result of `openMessaging` in `@nodosum/messaging`. */
-  messaging: MessagingService
-  /** Records replays and purges of dead letters. Default: no audit log. */
-  audit?: Audit
-  /** Authorizes changes to jobs and dead letters. Default: all are allowed. */
-  control?: ControlAccess
-  /** Opens the store for jobs on first use. If omitted, this node runs jobs but cannot enqueue them. */
-  openStore?: (() => Promise<MessageStore>) | undefined
-  /** Returns the registers of a shared store, in which `clusterRate` outlives the workers. */
-  storeRegisters?: (() => Pick<LockStore, 'read' | 'write'> | undefined) | undefined
-  /** Set if other processes may work on the shared store without joining this node's cluster. @internal */
-  isAlone?: boolean
-  /** Set if this node is no member, so that nobody sees its tags. @internal */
-  isClient?: boolean
-  /** While it returns true, this node leaves the jobs in its shared store to other nodes. */
-  onlyEnqueues?: () => boolean
-  /** Returns the URI in this node's certificate, by which access rules judge its jobs in a shared store. */
-  identity?: () => string
-}
+import type { OpenJobsOptions } from './ports.ts'
 
 /**
  * Adds jobs, and messages with a `guarantee`, to a messaging service. Call it on each node that enqueues or runs
@@ -71,32 +50,27 @@ export class JobService {
 
   /** @internal */
   constructor(options: OpenJobsOptions) {
-    const { messaging, audit = silentAudit, control, onlyEnqueues } = options
+    const { messaging, audit = silentAudit } = options
     const host = messaging.jobsHost
-    const { context, environment, links, sessions, applications, isControl } = host
+    const { context, environment, applications } = host
     const channel = applications.jobChannel.application
-    // Look up `application` on each call, because the test cluster replaces that method to record sends.
-    const application = (id: string) => messaging.application(id)
     const { subscribers } = messaging
     const { digest } = subscribers
     const subscriberLists = digest === null ? null : new SubscriberLists(digest, context.scheduler)
     const jobs = new NodeJobs({
+      ...options,
+      ...host,
+      ...context,
+      audit,
+      channel,
       subscribers,
       subscriberLists,
+      // Look up `application` on each call, because the test cluster replaces that method to record sends.
+      application: (id) => messaging.application(id),
       access: () => environment.access,
-      ...{ ...context, environment, links, application, audit, control, isControl, onlyEnqueues },
-      openStore: options.openStore ?? null,
-      openRegisters: options.storeRegisters,
-      isAlone: options.isAlone === true,
-      isClient: options.isClient === true,
-      storeOpened: host.announce,
-      identity: () => options.identity?.() ?? null,
-      sessionOf: (peer) => sessions.get(peer),
-      channel: () => channel,
       handlersOf: (id) => applications.get(id)?.handlers,
-      hasRunningHandlers: () => applications.busy > 0,
     })
-    host.attach(portOf(jobs, host))
+    host.attach(portOf(jobs, environment))
     channel.onMessage(jobs.control.onMessage)
     channel.onRequest(jobs.control.onRequest)
     this.#messaging = messaging
@@ -180,7 +154,7 @@ export class JobService {
   }
 }
 
-function portOf(jobs: NodeJobs, { environment }: JobsHost): JobsPort {
+function portOf(jobs: NodeJobs, environment: Environment): JobsPort {
   const { stored, producer } = jobs
   return {
     outbox: stored,

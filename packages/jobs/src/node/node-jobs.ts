@@ -22,7 +22,7 @@ import type { JobQuery } from '../queries/query-table.ts'
 import { stuckJobProblems } from '../stats/stuck-jobs.ts'
 import { HandlerWaits, type ParentDependencies } from '../waiters/handler-waits.ts'
 import { withLargeReports } from '../waiters/large-reports.ts'
-import { type JobChannel, withLoopback } from '../workers/job-channel.ts'
+import { withLoopback } from '../workers/job-channel.ts'
 import { LeavingWorkers } from '../workers/leaving-workers.ts'
 import { workerStatus } from '../workers/worker-status.ts'
 import { AwaitedJobs } from './awaited-jobs.ts'
@@ -64,7 +64,7 @@ export class NodeJobs {
   constructor(given: JobHost) {
     const { self, directory, scheduler, environment } = given
     const own = { from: self, identity: null }
-    const loopback = withLoopback(given.channel, self, (message) => {
+    const channel = withLoopback(given.channel, self, (message) => {
       try {
         return this.control.onMessage(message, own)
       } catch (error) {
@@ -72,7 +72,6 @@ export class NodeJobs {
         throw error instanceof ReadyFailure ? errorOf(error.failure, self) : error
       }
     })
-    const channel = (): JobChannel => loopback
     const host = { ...given, channel }
     const drain = new WorkerDrain((application) => this.#isAwaitedHere(application))
     const { lastResort } = drain
@@ -110,10 +109,11 @@ export class NodeJobs {
           .length,
       limitRunning: (application, max) => stored.limitRunning(application, max),
     })
-    const outputs = { channel: withLargeReports(loopback), results: events.results }
+    const outputs = { channel: withLargeReports(channel), results: events.results }
     const running: RunningJobs = new RunningJobs({
       ...{ ...host, ...outputs, drain },
       store: () => stored.store,
+      sessionOf: (peer) => host.sessions.get(peer),
       isLosingLeases: () => stored.outbox?.isLosingLeases === true,
       takeSlot: (attempt, payload) => workers.takeSlot(attempt, payload),
     })
@@ -247,9 +247,9 @@ export class NodeJobs {
   }
 
   #isAwaitedHere(application: string | undefined): boolean {
-    const { directory, handlersOf, hasRunningHandlers } = this.#host
+    const { directory, handlersOf, applications } = this.#host
     return (
-      hasRunningHandlers() &&
+      applications.busy > 0 &&
       this.#events.waiters.awaitsAny((id) => {
         const handlers = id === (application ?? id) ? handlersOf(id) : undefined
         return (

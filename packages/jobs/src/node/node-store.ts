@@ -31,10 +31,8 @@ import { type DeadLetter, deadLetterFormat } from './dead-letters.ts'
 import { JobSender, type JobSenderDependencies } from './job-sender.ts'
 import { formatStoredCall, parseStoredCall } from './stored-json.ts'
 
-type NodeStoreDependencies = JobSenderDependencies & { readonly isClient: boolean } & Pick<
-    OutboxDependencies,
-    'onJobEvent' | 'workerStatus' | 'countingNode'
-  >
+type NodeStoreDependencies = JobSenderDependencies &
+  Pick<OutboxDependencies, 'onJobEvent' | 'workerStatus' | 'countingNode'>
 
 /** The outbox of a node. */
 export type CallOutbox = Outbox<StoredCall, DeadLetter>
@@ -65,7 +63,7 @@ export class NodeStore {
   }
 
   get hasStore(): boolean {
-    return this.#dependencies.openStore !== null
+    return Boolean(this.#dependencies.openStore)
   }
 
   /** The id of the store, if it is open and shared. */
@@ -87,7 +85,7 @@ export class NodeStore {
     this.#opening ??= this.#openOutbox().catch((error: unknown) => {
       // Forget the failed attempt, so that the next call tries to open the store again.
       this.#opening = null
-      if (this.#dependencies.openStore !== null) this.#openError = error as Error
+      if (this.hasStore) this.#openError = error as Error
       throw error
     })
     return this.#opening
@@ -117,10 +115,10 @@ export class NodeStore {
 
   /** Returns the registers in which `clusterRate` outlives the workers. */
   async registers(): Promise<RateRegisters | undefined> {
-    const { openRegisters, scheduler } = this.#dependencies
+    const { storeRegisters, scheduler } = this.#dependencies
     if (!this.hasStore) return undefined
     await this.open()
-    if (this.sharedId !== null) return openRegisters?.()
+    if (this.sharedId !== null) return storeRegisters?.()
     return recordRegisters((this.store as MessageStore).records, scheduler)
   }
 
@@ -133,7 +131,7 @@ export class NodeStore {
 
   /** This node, as the access rules of a worker see it. */
   get signature(): Sender {
-    return { from: this.#dependencies.self, identity: this.#dependencies.identity() }
+    return { from: this.#dependencies.self, identity: this.#dependencies.identity?.() ?? null }
   }
 
   firstTime(...[transaction, ...rest]: Parameters<Outbox['firstTime']>): Promise<boolean> {
@@ -159,7 +157,7 @@ export class NodeStore {
   }
 
   async onceForKey(handled: ScopedKey, work: KeyedWork): Promise<void> {
-    if (this.#dependencies.openStore === null) await work.run()
+    if (!this.hasStore) await work.run()
     else await (await this.open()).keys.onceForCall(handled, work, keyReused)
   }
 
@@ -233,10 +231,9 @@ export class NodeStore {
         },
       ])
     }
-    const summary =
-      this.#dependencies.openStore === null
-        ? 'not configured: jobs require dataDirectory or store'
-        : 'not in use: no job has been enqueued'
+    const summary = this.hasStore
+      ? 'not in use: no job has been enqueued'
+      : 'not configured: jobs require dataDirectory or store'
     return healthCheck('store', summary, [])
   }
 
@@ -287,7 +284,7 @@ export class NodeStore {
       deliver: (message, call, slot) => sender.deliver(message, call, slot),
       endingOf,
     })
-    if (this.#closeError === null) this.#dependencies.storeOpened()
+    if (this.#closeError === null) this.#dependencies.announce()
     else this.stop(this.#closeError)
     return this.outbox
   }

@@ -7,7 +7,11 @@ import { ClusterPermits } from '../workers/cluster-permits.ts'
 import { CrashIsolation } from '../workers/crash-isolation.ts'
 import { HeapBudget } from '../workers/heap-budget.ts'
 import { type PermitDependencies, PermitLedger } from '../workers/permit-ledger.ts'
-import { type WorkerLimit, WorkerSlots } from '../workers/worker-slots.ts'
+import {
+  type WorkerLimit,
+  WorkerSlots,
+  type WorkerSlotsDependencies,
+} from '../workers/worker-slots.ts'
 import type { JobHost } from './ports.ts'
 
 interface Worker {
@@ -15,10 +19,10 @@ interface Worker {
   readonly ledger: PermitLedger
 }
 
-interface NodeWorkersDependencies extends PermitDependencies, Pick<JobHost, 'handlersOf'> {
-  readonly lastResort: (application: string) => boolean
-  readonly isLeaving: () => boolean
-  readonly countAwaiting: (application: string) => number
+interface NodeWorkersDependencies
+  extends PermitDependencies,
+    Omit<WorkerSlotsDependencies, 'crashes' | 'heap'>,
+    Pick<JobHost, 'handlersOf'> {
   limitRunning(application: string, max: number): void
 }
 
@@ -59,19 +63,15 @@ export class NodeWorkers {
 
   /** @throws `NO_HANDLER` if this node does not run the application */
   open(application: ApplicationId): Worker {
-    let worker = this.#workers.get(application)
-    if (worker === undefined) {
-      const { handlersOf } = this.#dependencies
-      const handlers = handlersOf(application)
+    return this.#workers.getOrInsertComputed(application, () => {
+      const handlers = this.#dependencies.handlersOf(application)
       if (handlers?.isRunning !== true)
         throw unservedError('this node does not run the application')
       const shared = { ...this.#dependencies, crashes: this.crashes, heap: this.#heap }
       const slots = new WorkerSlots(handlers, shared)
       handlers.slotWatcher = slots
-      worker = { slots, ledger: new PermitLedger(application, this.#dependencies) }
-      this.#workers.set(application, worker)
-    }
-    return worker
+      return { slots, ledger: new PermitLedger(application, this.#dependencies) }
+    })
   }
 
   limit(application: ApplicationId, limits: ClusterLimits): void {

@@ -35,7 +35,7 @@ export class StoreQueries {
     ask: async (node, ageMaxMs, timeoutMs) => {
       const countOf = this.#stored().sharedId
       const query = frameOf({ verb: 'sharedCount', countOf, ageMaxMs })
-      const answer = (await this.#host.channel().request(node, query, {
+      const answer = (await this.#host.channel.request(node, query, {
         timeoutMs,
       })) as StoreCount | null
       // The node's certificate may have been unknown before this request.
@@ -84,8 +84,7 @@ export class StoreQueries {
       handoffInFlight: () => outbox.handoffInFlight,
       betweenHandoffs: (write) => outbox.turns.change(write),
       settleClaim: ({ application, worker = self }) =>
-        this.#host
-          .channel()
+        this.#host.channel
           .request(
             worker as NodeId,
             { kind: 'claims', application },
@@ -98,7 +97,7 @@ export class StoreQueries {
   }
 
   #mayCount(from: NodeId): boolean {
-    const identity = this.#host.sessionOf(from)?.uri || null
+    const identity = this.#host.sessions.get(from)?.uri || null
     return !isDeniedAdmin(this.accessOf({ from, identity }))
   }
 

@@ -84,9 +84,7 @@ export class JobInspector {
       membersOf(directory, application)
         .slice(0, workersAsked)
         .map((node) =>
-          channel()
-            .request(node, request, { timeoutMs: methodsTimeoutMs })
-            .catch(() => null),
+          channel.request(node, request, { timeoutMs: methodsTimeoutMs }).catch(() => null),
         ),
     )
     const lists = answers.filter(Array.isArray) as [method: string, isJob: boolean][][]
@@ -98,8 +96,7 @@ export class JobInspector {
 
   /** Asks a node which limits keep it from taking jobs. Resolves with null if it does not respond. */
   async limitsOf(node: string): Promise<{ application: string; limit: WorkerLimit }[] | null> {
-    const answer = await this.#dependencies
-      .channel()
+    const answer = await this.#dependencies.channel
       .request(node as NodeId, { kind: 'limits' }, { timeoutMs: quickTimeoutMs })
       .catch(() => null)
     return Array.isArray(answer) ? answer : null
@@ -130,7 +127,7 @@ export class JobInspector {
     const query = { verb: 'report', application } as const
     const missing: MissingNode[] = []
     const request = async (node: NodeId, what: JobQuery) =>
-      (await channel().request(node, frameOf(what), {
+      (await channel.request(node, frameOf(what), {
         timeoutMs: quickTimeoutMs,
       })) as JobReport | null
     const readStores = new Set<string>()

@@ -37,7 +37,7 @@ export class ClusterJobs {
       const answer = await (node === directory.self
         ? answerHere(query, transaction)
         : this.#paced(node, query, () =>
-            channel()
+            channel
               .request(node as NodeId, frameOf(query), { timeoutMs: firstTimeoutMs })
               .catch(() => null),
           ))

@@ -309,8 +309,7 @@ export class QueueControl {
 
   #askAll(nodes: readonly NodeId[], request: object): Promise<{ node: NodeId; answer: unknown }[]> {
     const ask = (node: NodeId): Promise<unknown> =>
-      this.#dependencies
-        .channel()
+      this.#dependencies.channel
         .request(node, request, { timeoutMs: confirmTimeoutMs })
         .catch(() => 'silent')
     return Promise.all(nodes.map(async (node) => ({ node, answer: await ask(node) })))

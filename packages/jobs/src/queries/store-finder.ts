@@ -1,9 +1,9 @@
 /** Finds the stores of a cluster and the nodes that can read each, for `node.jobs` and the admin API. */
 
 import { isNodosumError, type NodeId } from '@nodosum/kernel'
+import type { Directory } from '@nodosum/messaging'
 import { membersOf } from '@nodosum/messaging/internal'
 import { type JobChannel, sharedStoreApplication } from '../workers/job-channel.ts'
-import type { Directory } from '../workers/ports.ts'
 import { frameOf, isChange, type JobQuery } from './query-table.ts'
 
 /** The applications that nodes with a store announce, for handoffs. */
@@ -35,7 +35,7 @@ interface Announced {
 
 export interface StoreFinderDependencies {
   readonly directory: Directory
-  channel(): JobChannel
+  readonly channel: JobChannel
   /** The id of this node's store, if it is shared. */
   sharedId(): string | null
 }
@@ -101,7 +101,7 @@ export class StoreFinder {
     const errors: unknown[] = []
     for (const node of store.nodes.slice(0, readersMax)) {
       try {
-        const answer = await channel().request(node, frameOf(query), { timeoutMs })
+        const answer = await channel.request(node, frameOf(query), { timeoutMs })
         // A node that failed may still have made the change, so only a success counts after it.
         if (errors.length === 0 || !changesOneJob || answer) return answer
         break
@@ -138,7 +138,7 @@ export class StoreFinder {
       ...nodes.filter((node) => node !== first),
     ]
     const probe = async (node: NodeId): Promise<FoundStore | null> => {
-      const answer = await channel().request(node, frameOf({ verb: 'identify' }), { timeoutMs })
+      const answer = await channel.request(node, frameOf({ verb: 'identify' }), { timeoutMs })
       return answer === null ? null : { id: String(answer), nodes: from(node), error: null }
     }
     try {

@@ -1,7 +1,6 @@
 import type { NodeId } from '@nodosum/kernel'
 import { membersOf } from '@nodosum/messaging/internal'
-import type { JobChannel } from '../workers/job-channel.ts'
-import type { Host } from '../workers/ports.ts'
+import type { Host } from '../workers/job-channel.ts'
 import type { AwaitedJob } from './job-waiters.ts'
 
 const batchMax = 1_000
@@ -13,8 +12,7 @@ export interface WatchRequest {
   readonly ids: readonly string[]
 }
 
-interface JobWatchesDependencies extends Pick<Host, 'directory' | 'scheduler'> {
-  channel(): JobChannel
+interface JobWatchesDependencies extends Pick<Host, 'directory' | 'scheduler' | 'channel'> {
   storePeers(): readonly NodeId[]
   ended(id: string): void
 }
@@ -55,7 +53,7 @@ export class JobWatches {
     for (const [node, isFirst] of pending) {
       for (const ids = [...isFirst.keys()]; ids.length > 0;) {
         const request: WatchRequest = { kind: 'watch', ids: ids.splice(0, batchMax) }
-        channel()
+        channel
           .request(node, request, { timeoutMs })
           .then((reply) => {
             // A replayed job has ended once before, and would otherwise be looked up without a pause.

@@ -230,7 +230,7 @@ export class ClusterPermits {
       wanted,
     }
     const [coordinator = self] = membersOf(directory, application)
-    return (await channel().request(coordinator, request, {
+    return (await channel.request(coordinator, request, {
       timeoutMs: requestTimeoutMs,
     })) as PermitReply
   }

@@ -1,9 +1,9 @@
 /** The control messages of jobs. The jobs themselves travel on their applications' lanes. */
 
 import type { ApplicationId, NodeId } from '@nodosum/kernel'
-import { membersOf } from '@nodosum/messaging/internal'
+import type { Directory } from '@nodosum/messaging'
+import { membersOf, type NodeContext } from '@nodosum/messaging/internal'
 import type { JobEvent } from '../ports.ts'
-import type { Directory } from './ports.ts'
 
 /** A sender repeats an open request for slots this often. A worker drops it after a few silent intervals. */
 export const heartbeatMs = 1_000
@@ -105,6 +105,12 @@ export interface JobChannel {
   request(to: NodeId, payload: unknown, options: { readonly timeoutMs: number }): Promise<unknown>
 }
 
+/** The node on which this code runs. */
+export interface Host extends NodeContext {
+  /** The internal application for control messages. */
+  readonly channel: JobChannel
+}
+
 /** Sends a wake-up to the first of its next workers that is connected. */
 export function sendWake(channel: JobChannel, wake: Wake): void {
   for (const [index, node] of wake.next.entries()) {
@@ -114,20 +120,20 @@ export function sendWake(channel: JobChannel, wake: Wake): void {
 
 /** Passes a node's messages to itself directly, which saves a job from its own store two round trips. */
 export function withLoopback(
-  remote: () => JobChannel,
+  remote: JobChannel,
   self: NodeId,
   receive: (message: JobMessage) => unknown,
 ): JobChannel {
   return {
     trySend: (to, message) => {
-      if (to !== self) return remote().trySend(to, message)
+      if (to !== self) return remote.trySend(to, message)
       receive(message)
       return 'accepted'
     },
     send: async (to, message, options) =>
-      await (to === self ? receive(message) : remote().send(to, message, options)),
-    sendUntilHandled: (to, message) => remote().sendUntilHandled(to, message),
-    request: (to, payload, options) => remote().request(to, payload, options),
+      await (to === self ? receive(message) : remote.send(to, message, options)),
+    sendUntilHandled: (to, message) => remote.sendUntilHandled(to, message),
+    request: (to, payload, options) => remote.request(to, payload, options),
   }
 }
 

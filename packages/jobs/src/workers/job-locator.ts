@@ -8,8 +8,7 @@ import {
 import { BoundedMap, type TableSizes } from '@nodosum/kernel/internal'
 import { membersOf } from '@nodosum/messaging/internal'
 import type { Located } from '../engine/workers.ts'
-import type { JobChannel } from './job-channel.ts'
-import type { Host } from './ports.ts'
+import type { Host } from './job-channel.ts'
 
 const batchMax = 256
 const timeoutMs = 1_000
@@ -32,8 +31,7 @@ export interface LocateReply {
   readonly held: readonly string[]
 }
 
-interface LocatorDependencies extends Pick<Host, 'directory' | 'scheduler' | 'self'> {
-  channel(): JobChannel
+interface LocatorDependencies extends Pick<Host, 'directory' | 'scheduler' | 'self' | 'channel'> {
   storePeers(): readonly NodeId[]
 }
 
@@ -124,7 +122,7 @@ export class JobLocator {
   async #ask(node: NodeId, request: LocateRequest): Promise<LocateReply | null> {
     const { channel, directory, scheduler } = this.#dependencies
     try {
-      const { found, held } = (await channel().request(node, request, { timeoutMs })) as LocateReply
+      const { found, held } = (await channel.request(node, request, { timeoutMs })) as LocateReply
       this.#silent.delete(node)
       return { found: [...found], held: [...held] }
     } catch (error) {
@@ -141,17 +139,14 @@ export class JobLocator {
   }
 
   #settled(worker: NodeId, id: string): void {
-    this.#dependencies
-      .channel()
+    this.#dependencies.channel
       .request(worker, { kind: 'settled', id }, { timeoutMs })
       .catch(() => undefined)
   }
 
   async #attach(worker: NodeId, application: ApplicationId, id: string): Promise<void> {
     try {
-      await this.#dependencies
-        .channel()
-        .sendUntilHandled(worker, { kind: 'attach', application, id })
+      await this.#dependencies.channel.sendUntilHandled(worker, { kind: 'attach', application, id })
     } catch (error) {
       const { code, message, details } = error as NodosumError
       const isOutcome = details?.node !== undefined && code !== 'ERR_NODOSUM_PEER_DRAINING'

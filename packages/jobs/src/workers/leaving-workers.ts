@@ -1,7 +1,6 @@
 import type { NodeId, TimerHandle } from '@nodosum/kernel'
 import { BoundedMap, type TableSizes } from '@nodosum/kernel/internal'
-import type { JobChannel } from './job-channel.ts'
-import type { Host } from './ports.ts'
+import type { Host } from './job-channel.ts'
 import { methodHash } from './worker-route.ts'
 
 /** While a queue has jobs for a leaving worker, its other workers are asked this often. */
@@ -28,8 +27,8 @@ interface Answer {
   isAsking: boolean
 }
 
-interface LeavingWorkersDependencies extends Pick<Host, 'self' | 'directory' | 'scheduler'> {
-  channel(): JobChannel
+interface LeavingWorkersDependencies
+  extends Pick<Host, 'self' | 'directory' | 'scheduler' | 'channel'> {
   /** Whether this node is shutting down. */
   isLeaving(): boolean
   /** Whether code on this node awaits a job of the application. */
@@ -132,7 +131,7 @@ export class LeavingWorkers {
 
   async #request(application: string, node: NodeId): Promise<WorkerReport> {
     const request = { kind: 'handles', application, method: null, withState: true }
-    const reply = await this.#dependencies.channel().request(node, request, { timeoutMs })
+    const reply = await this.#dependencies.channel.request(node, request, { timeoutMs })
     const { state, methods } = reply as Partial<WorkerReport>
     if (state === undefined || !Array.isArray(methods)) return absent
     return { state, methods: methods.map((name) => (typeof name === 'string' ? name : null)) }

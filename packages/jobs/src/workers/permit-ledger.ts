@@ -1,7 +1,6 @@
 import type { ApplicationId, NodeId } from '@nodosum/kernel'
 import { type ClusterLimits, membersOf } from '@nodosum/messaging/internal'
-import type { JobChannel } from './job-channel.ts'
-import type { Host } from './ports.ts'
+import type { Host } from './job-channel.ts'
 import { type RateRegisters, type Spent, type Starts, StoredRate } from './stored-rate.ts'
 
 /** A waiting worker loses its turn if it has not asked again within this time. */
@@ -31,10 +30,9 @@ export interface PermitReply {
 }
 
 export interface PermitDependencies
-  extends Pick<Host, 'self' | 'directory' | 'scheduler' | 'logger'> {
-  channel(): JobChannel
+  extends Pick<Host, 'self' | 'directory' | 'scheduler' | 'logger' | 'channel'> {
   /** Resolves with undefined on a node whose store cannot keep them. */
-  registers?(): Promise<RateRegisters | undefined>
+  registers(): Promise<RateRegisters | undefined>
 }
 
 /**
@@ -110,7 +108,7 @@ export class PermitLedger {
     })
     const [next] = this.#waiting.keys()
     if (next !== undefined && available > granted) {
-      channel().trySend(next, { kind: 'permits', application: this.#application })
+      channel.trySend(next, { kind: 'permits', application: this.#application })
     }
     if (limits.clusterRate === undefined) return { granted, spent: [] }
     // Saved before the jobs start, so that a kill cannot lose them.
@@ -129,7 +127,7 @@ export class PermitLedger {
   }
 
   async #load(): Promise<Spent> {
-    const registers = await this.#dependencies.registers?.()
+    const registers = await this.#dependencies.registers()
     if (registers === undefined) return []
     this.#stored ??= new StoredRate(registers, this.#application, this.#dependencies.scheduler)
     return await this.#stored.load()
@@ -162,7 +160,7 @@ export class PermitLedger {
     this.#counted = null
     const answers = await Promise.all(
       workers.map(async (node) => {
-        const answer = await channel().request(node, census, { timeoutMs: censusTimeoutMs })
+        const answer = await channel.request(node, census, { timeoutMs: censusTimeoutMs })
         return answer as ReturnType<PermitLedger['answerCensus']>
       }),
     )

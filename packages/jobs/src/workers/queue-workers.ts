@@ -1,10 +1,9 @@
 import type { ApplicationId, NodeId, QueueName, TimerHandle } from '@nodosum/kernel'
 import type { Pauses } from '../engine/pauses.ts'
 import type { NewJobs, Route, Slot } from '../engine/workers.ts'
-import { type JobChannel, sendWake } from './job-channel.ts'
+import { type Host, sendWake } from './job-channel.ts'
 import type { LeavingWorkers } from './leaving-workers.ts'
 import type { MissingMethods } from './missing-methods.ts'
-import type { Host } from './ports.ts'
 import type { CreditUser, WorkerCredits } from './worker-credits.ts'
 import { eligibleNodes, type JobRoute, parseRoute, untriedNodes } from './worker-route.ts'
 
@@ -23,13 +22,12 @@ const burst = { jobs: 32, pauseMs: 20 }
 const ownClaimMs = 5
 
 export interface QueueWorkersDependencies
-  extends Pick<Host, 'self' | 'directory' | 'scheduler' | 'random'> {
+  extends Pick<Host, 'self' | 'directory' | 'scheduler' | 'random' | 'channel'> {
   readonly missing: MissingMethods
-  readonly leaving?: LeavingWorkers
-  readonly pauses?: Pauses
+  readonly leaving: LeavingWorkers
+  readonly pauses: Pauses
   /** Whether this node runs the application's jobs although it is draining. */
-  readonly lastResort?: (application: string) => boolean
-  channel(): JobChannel
+  readonly lastResort: (application: string) => boolean
   /** The nodes that claim from this node's store by themselves. */
   storePeers(): readonly NodeId[]
   /** Whether this node has a free slot for the application. */
@@ -74,11 +72,11 @@ export class QueueWorkers implements Route, CreditUser {
     const { self, directory, storePeers, missing, leaving, pauses } = this.#dependencies
     const { node, chosen, pinned, open, anonymous, method } = this.#route
     if (directory.isJoining === true || (pinned && node !== self)) return 'none'
-    if (pauses?.stops(this.#name.application, method)) return 'none'
+    if (pauses.stops(this.#name.application, method)) return 'none'
     if (open) return 'open'
     // A draining node owns no keys, so it cannot stand in for a chosen worker.
     const standIns =
-      !chosen && this.#dependencies.lastResort?.(this.#name.application) ? [self] : undefined
+      !chosen && this.#dependencies.lastResort(this.#name.application) ? [self] : undefined
     const eligible = eligibleNodes(this.#route, this.#name.application, directory, standIns)
     if (chosen && (node === undefined ? eligible.length > 0 : !eligible.includes(node)))
       return 'stale'
@@ -88,8 +86,7 @@ export class QueueWorkers implements Route, CreditUser {
     if (untried.length > 0) this.#all = untried
     else if (method !== undefined)
       this.#all = missing.without(this.#name.application, method, this.#all)
-    if (leaving !== undefined)
-      this.#all = leaving.without(this.#name.application, method, this.#all)
+    this.#all = leaving.without(this.#name.application, method, this.#all)
     const peers = anonymous ? [] : storePeers()
     this.#served =
       peers.length === 0
@@ -192,7 +189,7 @@ export class QueueWorkers implements Route, CreditUser {
       isUncommitted,
     } as const
     for (const node of peers.splice(0, isInBurst ? 1 : Math.min(wokenMax, count))) {
-      sendWake(channel(), { ...wake, next: [node, ...peers.slice(0, fallbacksMax)] })
+      sendWake(channel, { ...wake, next: [node, ...peers.slice(0, fallbacksMax)] })
     }
   }
 

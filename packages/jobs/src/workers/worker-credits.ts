@@ -1,8 +1,7 @@
 import { type ApplicationId, isNodosumError, type NodeId, type TimerHandle } from '@nodosum/kernel'
 import { RollingCounts } from '@nodosum/kernel/internal'
 import type { Slot } from '../engine/workers.ts'
-import { heartbeatMs, type JobChannel, type Want } from './job-channel.ts'
-import type { Host } from './ports.ts'
+import { type Host, heartbeatMs, type Want } from './job-channel.ts'
 
 /** A busy sender keeps unused slots this long, which saves its next jobs a round trip and a write. */
 const lingerMs = 10
@@ -19,9 +18,7 @@ export interface CreditUser {
   granted(count: number): void
 }
 
-export interface CreditDependencies extends Pick<Host, 'scheduler' | 'options'> {
-  channel(): JobChannel
-}
+type CreditDependencies = Pick<Host, 'scheduler' | 'options' | 'channel'>
 
 /** One reserved slot of a worker. */
 export class WorkerSlot implements Slot {
@@ -157,15 +154,11 @@ export class WorkerCredits {
 
   abort(id: string, isStopped: boolean): void {
     const message = { kind: 'abort', application: this.#application, id, isStopped } as const
-    this.#dependencies
-      .channel()
-      .send(this.node, message)
-      .catch(() => undefined)
+    this.#dependencies.channel.send(this.node, message).catch(() => undefined)
   }
 
   settled(id: string): void {
-    this.#dependencies
-      .channel()
+    this.#dependencies.channel
       .request(this.node, { kind: 'settled', id }, { timeoutMs: settledTimeoutMs })
       .catch(() => undefined)
   }
@@ -223,7 +216,7 @@ export class WorkerCredits {
       isWanted,
       count,
     } as const
-    void channel()
+    void channel
       .send(this.node, want, { confirm: 'received' })
       .catch((error: unknown) => {
         if (!isNodosumError(error, 'ERR_NODOSUM_NO_HANDLER')) return

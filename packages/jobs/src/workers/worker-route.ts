@@ -1,8 +1,8 @@
 /** Routes name the workers that may run a job, so that a job never queues behind one for other workers. */
 import type { ApplicationId, NodeId } from '@nodosum/kernel'
 import { type Group, hashText, isInGroup } from '@nodosum/kernel/internal'
+import type { Directory } from '@nodosum/messaging'
 import { isRecord, isTextMap, parseRecord } from '../json-checks.ts'
-import type { Directory } from './ports.ts'
 
 /** Stored as JSON. Without any field, a route is the empty string and stands for all workers. */
 export interface JobRoute {

@@ -1,12 +1,12 @@
-import type { NodeId, Scheduler, TimerHandle } from '@nodosum/kernel'
+import type { NodeId, TimerHandle } from '@nodosum/kernel'
 import { RollingCounts, schedulePrefix } from '@nodosum/kernel/internal'
+import type { Handlers } from '@nodosum/messaging/internal'
 import { fragileLevel } from '../engine/retry-policy.ts'
 import { defaultSlots } from '../job-options.ts'
 import type { ClusterPermits } from './cluster-permits.ts'
-import { CrashIsolation, type IsolatedDemand, isCrashed } from './crash-isolation.ts'
+import { type CrashIsolation, type IsolatedDemand, isCrashed } from './crash-isolation.ts'
 import type { HeapBudget } from './heap-budget.ts'
-import { heartbeatMs, type JobChannel, type Want } from './job-channel.ts'
-import type { Handlers } from './ports.ts'
+import { type Host, heartbeatMs, type Want } from './job-channel.ts'
 import { type Borrower, type BorrowRequest, SlotLoans } from './slot-loans.ts'
 
 /** Heartbeat intervals after which reservations end: if their sender is silent, and if it sends no job. */
@@ -44,25 +44,26 @@ interface Demand extends IsolatedDemand {
   cleared: number
 }
 
-interface WorkerSlotsDependencies {
-  readonly scheduler: Scheduler
-  /** Shared by the applications of a node. Default: one for this application alone. */
-  readonly crashes?: CrashIsolation
+/** Jobs share the slots of an application's handlers with plain messages. */
+type SlotHandlers = Pick<Handlers, 'application' | 'draining' | 'freeMessageSlots' | 'hasOwnLimit'>
+
+export interface WorkerSlotsDependencies extends Pick<Host, 'scheduler' | 'channel'> {
+  /** These two are shared by the applications of a node. */
+  readonly crashes: CrashIsolation
+  readonly heap: HeapBudget
   /** Whether this node runs the application's jobs although it is draining. */
-  readonly lastResort?: (application: string) => boolean
+  readonly lastResort: (application: string) => boolean
   /** Whether this node is shutting down. */
-  readonly isLeaving?: () => boolean
-  readonly heap?: HeapBudget
+  readonly isLeaving: () => boolean
   /** Counts the application's running jobs that await other jobs. */
-  readonly countAwaiting?: (application: string) => number
-  channel(): JobChannel
+  readonly countAwaiting: (application: string) => number
 }
 
 /** Grants an application's free handler slots to the senders that have jobs for it, in turn. */
 export class WorkerSlots {
   /** Set if the application has cluster-wide limits. */
   permits: ClusterPermits | null = null
-  readonly #handlers: Handlers
+  readonly #handlers: SlotHandlers
   readonly #dependencies: WorkerSlotsDependencies
   readonly #crashes: CrashIsolation
   readonly #loans = new SlotLoans()
@@ -79,12 +80,11 @@ export class WorkerSlots {
   #timer: TimerHandle | null = null
   #recheck: TimerHandle | null = null
 
-  constructor(handlers: Handlers, dependencies: WorkerSlotsDependencies) {
+  constructor(handlers: SlotHandlers, dependencies: WorkerSlotsDependencies) {
     this.#handlers = handlers
     this.#dependencies = dependencies
     this.#guardedUntilMs = dependencies.scheduler.nowMs() + unknownMs
-    this.#crashes =
-      dependencies.crashes ?? new CrashIsolation(dependencies.scheduler, this.schedule)
+    this.#crashes = dependencies.crashes
   }
 
   /**
@@ -128,9 +128,10 @@ export class WorkerSlots {
 
   want(sender: NodeId, { isolation, isWanted, count }: Want): void {
     const { scheduler } = this.#dependencies
-    const key = `${sender} ${isolation}`
-    const demand = this.#demands.get(key) ?? {
-      ...{ sender, isolation, started: new RollingCounts(slowStartMs, 3) },
+    const demand = this.#demands.getOrInsertComputed(`${sender} ${isolation}`, () => ({
+      sender,
+      isolation,
+      started: new RollingCounts(slowStartMs, 3),
       isWanted: false,
       isAnswered: true,
       application: this.#handlers.application,
@@ -139,8 +140,7 @@ export class WorkerSlots {
       silentBeats: 0,
       unusedBeats: 0,
       cleared: 0,
-    }
-    this.#demands.set(key, demand)
+    }))
     if (isWanted && !demand.isWanted) demand.isAnswered = false
     demand.isWanted = isWanted
     demand.silentBeats = 0
@@ -233,7 +233,7 @@ export class WorkerSlots {
     const { freeMessageSlots, draining } = this.#handlers
     const nowMs = this.#dependencies.scheduler.nowMs()
     const wanting = [...this.#demands.values()].filter(({ isWanted }) => isWanted)
-    const isClosed = draining && !this.#dependencies.lastResort?.(this.#handlers.application)
+    const isClosed = draining && !this.#dependencies.lastResort(this.#handlers.application)
     for (const demand of this.#demands.values())
       if (isClosed || !demand.isWanted) this.#crashes.withdraw(demand)
     // Isolated jobs go first, because they may not be allowed to start when the next slot is free.
@@ -274,7 +274,7 @@ export class WorkerSlots {
     const unused = this.#freeDefaultSlots - this.#reserved
     if (unused > 0 || served.length === 0) return 0
     const { application, freeMessageSlots } = this.#handlers
-    const awaiting = this.#dependencies.countAwaiting?.(application) ?? 0
+    const awaiting = this.#dependencies.countAwaiting(application)
     let free = Math.min(unused + awaiting, freeMessageSlots - this.#reserved, this.#heapRoom())
     let unpermitted = 0
     // Only the sender knows in which of its demands the jobs are, so each of them gets the offer.
@@ -298,8 +298,7 @@ export class WorkerSlots {
 
   /** Returns how many more slots the heap allows. */
   #heapRoom(): number {
-    const room = this.#dependencies.heap?.room(this.#handlers.application)
-    return (room ?? Number.POSITIVE_INFINITY) - this.#reserved
+    return this.#dependencies.heap.room(this.#handlers.application) - this.#reserved
   }
 
   /** Returns how many slots a demand may hold. @param usual its share without isolation */
@@ -320,11 +319,11 @@ export class WorkerSlots {
       isolation,
       count,
       ...(priorityMin !== undefined && { priorityMin }),
-      ...(isLeaving?.() && { isLeaving: true as const }),
+      ...(isLeaving() && { isLeaving: true as const }),
     } as const
     demand.isAnswered = true
     // After a failure, the sender's next heartbeat renews its demand.
-    if (channel().trySend(sender, grant) !== 'accepted') demand.isWanted = false
+    if (channel.trySend(sender, grant) !== 'accepted') demand.isWanted = false
     if (!demand.isWanted || count === 0) return
     demand.reserved += count
     this.#reserved += count

@@ -1,7 +1,7 @@
+import type { Directory } from '@nodosum/messaging'
 import { membersOf } from '@nodosum/messaging/internal'
 import type { WorkerStatus } from '../ports.ts'
 import type { JobChannel } from './job-channel.ts'
-import type { Directory } from './ports.ts'
 
 /** All workers have the same limits, so a few can answer for the rest. */
 const askedMax = 3
@@ -18,7 +18,7 @@ export type RateLimitedReply = boolean | 'default-slots'
 
 export function workerStatus(
   directory: Directory,
-  channel: () => JobChannel,
+  channel: JobChannel,
   stuckHere: WorkerStatus['stuckHere'],
 ): WorkerStatus {
   return {
@@ -33,7 +33,7 @@ export function workerStatus(
       const answers = await Promise.allSettled(
         membersOf(directory, application)
           .slice(0, askedMax)
-          .map(async (node) => await channel().request(node, request, { timeoutMs })),
+          .map(async (node) => await channel.request(node, request, { timeoutMs })),
       )
       const replies = answers.map((answer) => answer.status === 'fulfilled' && answer.value)
       if (replies.includes(true)) return 'rate'

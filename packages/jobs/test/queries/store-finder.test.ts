@@ -1,11 +1,11 @@
 import { NodosumError } from '@nodosum/kernel'
+import type { Directory } from '@nodosum/messaging'
 import { expect, it } from 'vitest'
 import { JobInspector } from '../../src/queries/job-inspector.ts'
 import { JobLists } from '../../src/queries/job-lists.ts'
 import type { QueryFrame } from '../../src/queries/query-table.ts'
 import { StoreFinder } from '../../src/queries/store-finder.ts'
 import type { JobChannel } from '../../src/workers/job-channel.ts'
-import type { Directory } from '../../src/workers/ports.ts'
 
 const [own, other] = ['aaaaaaaa', 'bbbbbbbb']
 
@@ -42,7 +42,7 @@ function jobsWith(peers: Record<string, Peer>, { hasMembership = true } = {}) {
   }
   const dependencies = {
     directory: { self: 'self', ...view } as unknown as Directory,
-    channel: () => ({ request }) as unknown as JobChannel,
+    channel: { request } as unknown as JobChannel,
     sharedId: () => own,
     answerHere: async () => null,
     codec: null as never,

@@ -1,4 +1,5 @@
 import { type ApplicationId, type NodeId, NodosumError, silentLogger } from '@nodosum/kernel'
+import type { Directory } from '@nodosum/messaging'
 import type { ClusterLimits } from '@nodosum/messaging/internal'
 import { describe, expect, it, vi } from 'vitest'
 import { simulatedScheduler } from '../../../testkit/src/index.ts'
@@ -26,14 +27,13 @@ function coordinator(limits: ClusterLimits) {
     self: a,
     scheduler,
     logger: silentLogger,
-    channel: () => channel,
+    channel,
+    registers: async () => undefined,
     directory: {
       self: a,
       candidates: () => [...workers.keys()],
-      bootId: (node) => bootIds.get(node),
-      isPresent: () => true,
-      tags: () => undefined,
-    },
+      bootId: (node: NodeId) => bootIds.get(node),
+    } as unknown as Directory,
   })
   const ask = async (node: NodeId, wanted: number, usage = workers.get(node) ?? idle) => {
     const { granted } = await ledger.request(node, {

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { Pauses } from '../../src/engine/pauses.ts'
 import type { Wake } from '../../src/workers/job-channel.ts'
 import { QueueWorkers, type QueueWorkersDependencies } from '../../src/workers/queue-workers.ts'
 import { virtualTime } from '../virtual-time.ts'
@@ -13,7 +14,10 @@ it('delays a wake-up only after a burst, and never for a higher priority', async
     random: { integer: () => 0 },
     directory: { candidates: () => ['worker'] },
     storePeers: () => ['worker'],
-    channel: () => ({ trySend }),
+    channel: { trySend },
+    pauses: new Pauses(),
+    leaving: { without: () => ['worker'] },
+    lastResort: () => false,
   } as unknown as QueueWorkersDependencies)
   const enqueue = async (jobs: number, priority = 0) => {
     for (let job = 0; job < jobs; job++)

@@ -1,6 +1,8 @@
 import type { ApplicationId, NodeId } from '@nodosum/kernel'
 import { describe, expect, it } from 'vitest'
 import { simulatedScheduler } from '../../../testkit/src/index.ts'
+import { CrashIsolation } from '../../src/workers/crash-isolation.ts'
+import { HeapBudget } from '../../src/workers/heap-budget.ts'
 import { heartbeatMs, type JobChannel } from '../../src/workers/job-channel.ts'
 import { WorkerSlots } from '../../src/workers/worker-slots.ts'
 
@@ -19,7 +21,12 @@ function worker(freeMessageSlots: number) {
   }
   const slots: WorkerSlots = new WorkerSlots(handlers, {
     scheduler,
-    channel: () => ({ trySend }) as JobChannel,
+    channel: { trySend } as JobChannel,
+    crashes: new CrashIsolation(scheduler, () => slots.schedule()),
+    heap: new HeapBudget(),
+    lastResort: () => false,
+    isLeaving: () => false,
+    countAwaiting: () => 0,
   })
   return {
     ...{ slots, scheduler, handlers, unreachable },

@@ -20,7 +20,8 @@ const recentJobsMax = 10_000
 const methodsMax = 1_024
 
 /** Whether a job may use a key. A failure is that of the key's first call, or reports its reuse. */
-type KeyVerdict = 'granted' | 'busy' | 'done' | { readonly doneFor: string } | Failure
+export type KeyVerdict =
+  'granted' | 'busy' | 'done' | { readonly doneFor: string; readonly failure?: Failure } | Failure
 
 /** One call with an idempotency key. */
 interface IdempotentCall extends JobKey {
