@@ -4,7 +4,7 @@
  * A row's key is the start of what follows `"group":"`. It is empty if the text has that twice, as with a header of
  * that name, or is encrypted. So a key only selects candidates, and the reader of the envelopes decides.
  */
-import type { GroupTally, MessageStore } from '@nodosum/kernel'
+import type { GroupTally, JobState, MessageStore } from '@nodosum/kernel'
 import { asciiJson } from '@nodosum/kernel/internal'
 
 /** A partial index, and its key. A statement must repeat both to use it. */
@@ -12,6 +12,16 @@ interface GroupName {
   readonly condition: string
   readonly key: string
 }
+
+export interface GroupFilter {
+  readonly group: string
+  readonly nowMs: number
+  readonly application?: string | undefined
+  readonly state?: JobState | undefined
+  readonly payloadBytesMax?: number | undefined
+}
+
+export type Page = Parameters<MessageStore['jobs']>[1]
 
 const mark = `'"group":"'`
 const keyLengthMax = 200

@@ -7,6 +7,7 @@ import type {
   JobCounts,
   JobState,
   MessageToStore,
+  NewestRows,
   QueueName,
   Settlement,
   StoredJob,
@@ -166,4 +167,20 @@ function commonOf(row: SqlRow): Omit<StoredMessage, 'payload' | 'dueMs'> {
     attempts: Number(row.attempts),
     failures: row.failures === '[]' ? [] : (JSON.parse(row.failures as string) as FailedDelivery[]),
   }
+}
+
+/**
+ * No index has the jobs of an application or a state by position. Where they are common, the end of the primary key
+ * has enough of them. Otherwise, the indexes of the queues find them without reading the jobs in between.
+ *
+ * @param run each row has the number of examined jobs as `scanned`. `tailRows` bounds the walk along the primary key
+ */
+export async function newestJobs(
+  { limit, scanMax }: Parameters<NewestRows['jobs']>[1],
+  run: (source: 'tail' | 'indexes', tailRows: number) => Promise<readonly SqlRow[]>,
+): ReturnType<NewestRows['jobs']> {
+  const isFull = ([row]: readonly SqlRow[]): boolean => Number(row?.scanned) === scanMax
+  const tail = await run('tail', 500 + 4 * scanMax)
+  const rows = isFull(tail) ? tail : await run('indexes', 0)
+  return { rows: rows.map(jobOf), hasMore: isFull(rows) || rows.length === limit }
 }

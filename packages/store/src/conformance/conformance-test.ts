@@ -1,4 +1,9 @@
-import { type DatabaseClient, isNodosumError, type MessageStore } from '@nodosum/kernel'
+import {
+  type DatabaseClient,
+  isNodosumError,
+  type JobQueues,
+  type MessageStore,
+} from '@nodosum/kernel'
 
 /** A store under test. */
 export interface StoreHarness {
@@ -23,11 +28,14 @@ export interface StoreConformanceTest {
   run(harness: StoreHarness): Promise<void>
 }
 
+/** What a check gets: the harness, and the empty store that it has opened first. */
+interface Run extends StoreHarness {
+  readonly store: MessageStore
+  readonly queues: JobQueues
+}
+
 /** Defines a conformance test that closes its stores whether it passes or fails. */
-export function test(
-  name: string,
-  check: (run: StoreHarness) => Promise<void>,
-): StoreConformanceTest {
+export function test(name: string, check: (run: Run) => Promise<void>): StoreConformanceTest {
   return {
     name,
     run: async (harness) => {
@@ -39,7 +47,9 @@ export function test(
       }
       try {
         const inTransaction = harness.inTransaction?.bind(harness)
-        await check({ open, inTransaction, backupPath: harness.backupPath })
+        const { backupPath } = harness
+        const store = await open()
+        await check({ store, queues: store.queues, open, inTransaction, backupPath })
       } finally {
         for (const store of opened) await store.close()
       }

@@ -18,8 +18,10 @@ async function addDeadLetter(
 
 /** Conformance tests for the dead-letter queue. */
 export const deadLetterTests: readonly StoreConformanceTest[] = [
-  test('stores a dead letter with its reason and never delivers it', async ({ open }) => {
-    const first = await open()
+  test('stores a dead letter with its reason and never delivers it', async ({
+    store: first,
+    open,
+  }) => {
     const position = await addDeadLetter(first, 'a', 40)
     expectEqual('settled', await first.settle(position, { kind: 'delivered' }), false)
     await first.close()
@@ -34,8 +36,7 @@ export const deadLetterTests: readonly StoreConformanceTest[] = [
     expectEqual('payload at an unused position', await store.payloadOf(position + 1), null)
   }),
 
-  test('paginates and filters dead letters', async ({ open }) => {
-    const store = await open()
+  test('paginates and filters dead letters', async ({ store }) => {
     for (const id of ['a', 'b', 'c', 'd']) await addDeadLetter(store, id, id.charCodeAt(0))
     await addDeadLetter(store, 'late', 500, 'ERR_NODOSUM_DELIVERY_UNKNOWN')
     await store.append(message('alive'))
@@ -52,8 +53,7 @@ export const deadLetterTests: readonly StoreConformanceTest[] = [
     expectEqual('of another application', await ids({ application: 'other' }), '')
   }),
 
-  test('requeues a dead letter', async ({ open }) => {
-    const store = await open()
+  test('requeues a dead letter', async ({ store }) => {
     const position = await addDeadLetter(store, 'a', 40)
     expectEqual('revived', await store.revive(position, 50, 200_000), true)
     expectEqual('only once', await store.revive(position, 50, 200_000), false)
@@ -67,8 +67,7 @@ export const deadLetterTests: readonly StoreConformanceTest[] = [
     expectEqual('failure history', found?.failures, failures)
   }),
 
-  test('deletes dead letters but not pending messages', async ({ open }) => {
-    const store = await open()
+  test('deletes dead letters but not pending messages', async ({ store, open }) => {
     await addDeadLetter(store, 'a', 97)
     const second = await addDeadLetter(store, 'b', 98)
     await addDeadLetter(store, 'c', 99)
@@ -83,8 +82,7 @@ export const deadLetterTests: readonly StoreConformanceTest[] = [
     expectEqual('after', [figures.pending, figures.dead], [1, 0])
   }),
 
-  test('requeues a dead letter in the given queue, with a new envelope', async ({ open }) => {
-    const store = await open()
+  test('requeues a dead letter in the given queue, with a new envelope', async ({ store }) => {
     const position = await addDeadLetter(store, 'a', 40)
     const change = { id: 'a', position, envelope: '{"to":"b"}', priority: 0 }
     expectEqual('as a pending job', await store.rewrite({ ...change, isDead: false }), false)
@@ -103,8 +101,7 @@ export const deadLetterTests: readonly StoreConformanceTest[] = [
     )
   }),
 
-  test('replaces the envelope of a job that dies, or discards the job', async ({ open }) => {
-    const store = await open()
+  test('replaces the envelope of a job that dies, or discards the job', async ({ store }) => {
     const [kept, gone] = [await store.append(job('kept')), await store.append(job('gone'))]
     await claimIds(store)
     const death = { kind: 'dead', diedMs: 40, reason: 'ERR_NODOSUM_EXPIRED', failures } as const
@@ -120,8 +117,7 @@ export const deadLetterTests: readonly StoreConformanceTest[] = [
     expectEqual('figures', [store.figures.pending, store.figures.dead], [0, 1])
   }),
 
-  test('trims the oldest dead letters', async ({ open }) => {
-    const store = await open()
+  test('trims the oldest dead letters', async ({ store }) => {
     await store.append(message('alive'))
     for (const id of ['a', 'b', 'c', 'd', 'e']) await addDeadLetter(store, id, id.charCodeAt(0))
     const trim = (): Promise<number> => store.trimDeadLetters(2, 2)
@@ -130,8 +126,7 @@ export const deadLetterTests: readonly StoreConformanceTest[] = [
     expectEqual('figures', [store.figures.pending, store.figures.dead], [1, 2])
   }),
 
-  test('lists the newest dead letters first', async ({ open }) => {
-    const store = await open()
+  test('lists the newest dead letters first', async ({ store }) => {
     await addDeadLetter(store, 'last', 90)
     await addDeadLetter(store, 'a', 40)
     const position = await addDeadLetter(store, 'b', 40)

@@ -13,16 +13,17 @@ const noLimits = { limit: 100, bytesMax: 1_000_000 }
 
 /** Conformance tests for appending, claiming and settling. */
 const deliveryTests: readonly StoreConformanceTest[] = [
-  test('has every member of a store', async ({ open }) => {
-    const store = await open()
+  test('has every member of a store', async ({ store }) => {
     expectEqual('missing members', missingMembers(store), [])
     store.countTables({
       add: (kind, { size, max }) => expectEqual(`${kind} is within its limit`, size <= max, true),
     })
   }),
 
-  test('preserves every field and byte of a message across a restart', async ({ open }) => {
-    const first = await open()
+  test('preserves every field and byte of a message across a restart', async ({
+    store: first,
+    open,
+  }) => {
     const kept = { ...message('a'), payload: Uint8Array.from({ length: 256 }, (_, byte) => byte) }
     const position = await first.append(kept)
     await first.close()
@@ -34,8 +35,7 @@ const deliveryTests: readonly StoreConformanceTest[] = [
     expectEqual('the other fields', sorted(rest), sorted(expected))
   }),
 
-  test("copies the caller's buffer", async ({ open }) => {
-    const store = await open()
+  test("copies the caller's buffer", async ({ store }) => {
     const payload = new TextEncoder().encode('before')
     const appended = store.append({ ...message('a'), payload })
     payload.fill(0)
@@ -44,8 +44,7 @@ const deliveryTests: readonly StoreConformanceTest[] = [
     expectEqual('the payload', text(found?.payload), 'before')
   }),
 
-  test('claims only due messages, each once per lease', async ({ open }) => {
-    const store = await open()
+  test('claims only due messages, each once per lease', async ({ store }) => {
     for (const dueMs of [300, 100, 200, 900]) {
       await store.append({ ...message(`due ${dueMs}`), dueMs })
     }
@@ -68,8 +67,7 @@ const deliveryTests: readonly StoreConformanceTest[] = [
     expectEqual('later', later.sort(), ['due 100', 'due 200', 'due 300', 'due 900'])
   }),
 
-  test('limits a claim by size, but returns at least one message', async ({ open }) => {
-    const store = await open()
+  test('limits a claim by size, but returns at least one message', async ({ store }) => {
     for (const id of ['a', 'b', 'c']) {
       await store.append({ ...message(id), payload: new Uint8Array(1_000) })
     }
@@ -81,8 +79,7 @@ const deliveryTests: readonly StoreConformanceTest[] = [
     expectEqual('messages', sizes, [1, 2])
   }),
 
-  test('increments attempts from the appended value', async ({ open }) => {
-    const store = await open()
+  test('increments attempts from the appended value', async ({ store }) => {
     await store.append({ ...message('a'), attempts: 1, dueMs: 500 })
     const seen: number[] = []
     for (const nowMs of [1_000, 2_000, 3_000]) {
@@ -92,8 +89,10 @@ const deliveryTests: readonly StoreConformanceTest[] = [
     expectEqual('attempts', seen, [2, 3, 4])
   }),
 
-  test('deletes an acknowledged message and reports whether it existed', async ({ open }) => {
-    const store = await open()
+  test('deletes an acknowledged message and reports whether it existed', async ({
+    store,
+    open,
+  }) => {
     const position = await store.append(message('a'))
     expectEqual('first', await store.settle(position, { kind: 'delivered' }), true)
     expectEqual('again', await store.settle(position, { kind: 'delivered' }), false)
@@ -102,8 +101,7 @@ const deliveryTests: readonly StoreConformanceTest[] = [
     expectEqual('left', await claimDue(again, { nowMs: 9_000, untilMs: 9_999, ...noLimits }), [])
   }),
 
-  test('reschedules a message with the given attempts and failures', async ({ open }) => {
-    const store = await open()
+  test('reschedules a message with the given attempts and failures', async ({ store }) => {
     const position = await store.append(message('a'))
     const failures = [{ atMs: 7, code: 'ERR_NODOSUM_NO_TARGET', message: 'nobody "there"' }]
     await store.settle(position, { kind: 'postponed', dueMs: 5_000, attempts: 3, failures })
@@ -112,16 +110,17 @@ const deliveryTests: readonly StoreConformanceTest[] = [
     expectEqual('then', [found?.attempts, found?.failures], [4, failures])
   }),
 
-  test('assigns unique positions to concurrent appends', async ({ open }) => {
-    const store = await open()
+  test('assigns unique positions to concurrent appends', async ({ store }) => {
     const ids = Array.from({ length: 1_000 }, (_, index) => `id ${index}`)
     const positions = await Promise.all(ids.map((id) => store.append(message(id))))
     expectEqual('positions', new Set(positions).size, ids.length)
     expectEqual('pending', store.figures.pending, ids.length)
   }),
 
-  test('ends the claims of the previous process, if it is local', async ({ open }) => {
-    const first = await open()
+  test('ends the claims of the previous process, if it is local', async ({
+    store: first,
+    open,
+  }) => {
     if (first.shared !== null) return
     await first.append(job('running'))
     await claimIds(first, { untilMs: Number.MAX_SAFE_INTEGER })
@@ -136,8 +135,7 @@ const deliveryTests: readonly StoreConformanceTest[] = [
     expectEqual('lost', await claimIds(store, { route: 'lost', isAttempt: false }), 'running:1')
   }),
 
-  test('claims all jobs that are not running for a handoff, if it is local', async ({ open }) => {
-    const store = await open()
+  test('claims all jobs that are not running for a handoff, if it is local', async ({ store }) => {
     const terms = { nowMs: 100, untilMs: Number.MAX_SAFE_INTEGER, ...noLimits }
     if (store.shared !== null) {
       const code = await codeOf(() => store.claimForHandoff(terms))
@@ -164,15 +162,13 @@ const deliveryTests: readonly StoreConformanceTest[] = [
     expectEqual('none twice', idsOf(await store.claimForHandoff(terms)), '')
   }),
 
-  test('writes a backup, or says that it cannot', async ({ open, backupPath }) => {
+  test('writes a backup, or says that it cannot', async ({ store, backupPath }) => {
     if (backupPath === undefined) return
-    const store = await open()
     const code = await codeOf(() => store.backUp(backupPath))
     if (code !== 'none') expectEqual('the error', code, 'ERR_NODOSUM_CONFIG_INVALID')
   }),
 
-  test('finishes pending writes on close and rejects later ones', async ({ open }) => {
-    const store = await open()
+  test('finishes pending writes on close and rejects later ones', async ({ store, open }) => {
     const appended = store.append(message('a'))
     const closing = store.close()
     await appended
@@ -184,8 +180,7 @@ const deliveryTests: readonly StoreConformanceTest[] = [
 ]
 
 const keyTests: readonly StoreConformanceTest[] = [
-  test('retains idempotency keys for their window, across a restart', async ({ open }) => {
-    const store = await open()
+  test('retains idempotency keys for their window, across a restart', async ({ store, open }) => {
     const record = (key: string, fingerprint: string, nowMs: number): Promise<string | null> =>
       store.recordKey({ application: 'shop', key, fingerprint }, { nowMs, sinceMs: nowMs - 100 })
     expectEqual('before', await store.fingerprintOf('shop', 'a', 0), null)
@@ -204,8 +199,7 @@ const keyTests: readonly StoreConformanceTest[] = [
     expectEqual('the new fingerprint', await again.fingerprintOf('shop', 'a', 1_100), 'jam')
   }),
 
-  test('forgets no idempotency key that is newer than it is told', async ({ open }) => {
-    const store = await open()
+  test('forgets no idempotency key that is newer than it is told', async ({ store }) => {
     // A store may also have a retention of its own, by its own clock.
     const nowMs = Date.now()
     await store.recordKey(
@@ -216,8 +210,7 @@ const keyTests: readonly StoreConformanceTest[] = [
     expectEqual('fingerprint', await store.fingerprintOf('shop', 'a', 0), 'tea')
   }),
 
-  test('records an idempotency key once under concurrent calls', async ({ open }) => {
-    const store = await open()
+  test('records an idempotency key once under concurrent calls', async ({ store }) => {
     const uses = Array.from({ length: 20 }, (_, index) => `use ${index}`)
     const times = { nowMs: 1_000, sinceMs: 0 }
     const known = await Promise.all(

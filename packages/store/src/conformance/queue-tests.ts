@@ -1,22 +1,12 @@
-import type { JobQueues, JobState, MessageStore } from '@nodosum/kernel'
+import type { JobState, MessageStore } from '@nodosum/kernel'
 import { codeOf, expectEqual, type StoreConformanceTest, test } from './conformance-test.ts'
 import { claim, claimIds, firstPage, idsOf, job, leaseEndMs, message, waiting } from './messages.ts'
 
 const retry = { kind: 'postponed', attempts: 1, failures: [], placement: waiting } as const
 
-function queueTest(
-  name: string,
-  check: (store: MessageStore, queues: JobQueues) => Promise<void>,
-): StoreConformanceTest {
-  return test(name, async ({ open }) => {
-    const store = await open()
-    await check(store, store.queues)
-  })
-}
-
 /** Conformance tests for `queues`, and for the lists of pending jobs. */
 export const queueTests: readonly StoreConformanceTest[] = [
-  queueTest('appends several jobs at once, in their order', async (store) => {
+  test('appends several jobs at once, in their order', async ({ store }) => {
     const payloads = [Uint8Array.of(0, 255), new Uint8Array(0), Uint8Array.of(7)]
     const jobs = payloads.map((payload, index) => ({ ...job(`job ${index}`), payload }))
     const positions = await store.appendAll(jobs)
@@ -28,7 +18,7 @@ export const queueTests: readonly StoreConformanceTest[] = [
     )
   }),
 
-  queueTest('appends all jobs or none', async (store) => {
+  test('appends all jobs or none', async ({ store }) => {
     const broken = Object.defineProperty(job('broken'), 'payload', {
       get: () => {
         throw new Error('unreadable')
@@ -44,7 +34,7 @@ export const queueTests: readonly StoreConformanceTest[] = [
     await appending
   }),
 
-  queueTest('claims from one queue, by priority and then by age', async (store, queues) => {
+  test('claims from one queue, by priority and then by age', async ({ store, queues }) => {
     const mail = await store.append({ ...job('mail'), application: 'mail' })
     const routed = await store.append(job('routed', { route: 'eu' }))
     await store.append(job('low', { priority: -1 }))
@@ -66,38 +56,32 @@ export const queueTests: readonly StoreConformanceTest[] = [
     expectEqual('none twice', await claimIds(store), '')
   }),
 
-  queueTest(
-    'moves due, lapsed and expired jobs to their queues in a poll',
-    async (store, queues) => {
-      const position = await store.append({ ...job('a'), dueMs: 500 })
-      const { ready, nextDueMs } = await queues.poll(499)
-      expectEqual('before the due time', [ready, nextDueMs], [[], 500])
-      await queues.poll(500)
-      expectEqual('due', await claimIds(store, { nowMs: 500 }), 'a:1')
-      expectEqual('during the lease', (await queues.poll(leaseEndMs - 1)).ready, [])
-      await store.append({ ...job('expired'), expiresMs: leaseEndMs })
-      await store.append(message('plain'))
-      await queues.poll(leaseEndMs)
-      const later = { nowMs: leaseEndMs, untilMs: 2 * leaseEndMs, isAttempt: false }
-      expectEqual('lost', await claimIds(store, { ...later, route: 'lost' }), 'a:1')
-      expectEqual(
-        'unrouted',
-        await claimIds(store, { ...later, route: 'unrouted' }),
-        'expired:0,plain:0',
-      )
-      const placement = { ...waiting, route: 'eu' }
-      await store.settle(position, {
-        kind: 'postponed',
-        dueMs: 0,
-        attempts: 1,
-        failures: [],
-        placement,
-      })
-      expectEqual('rerouted', await claimIds(store, { ...later, route: 'eu' }), 'a:1')
-    },
-  ),
+  test('moves due, lapsed and expired jobs to their queues in a poll', async ({
+    store,
+    queues,
+  }) => {
+    const position = await store.append({ ...job('a'), dueMs: 500 })
+    const { ready, nextDueMs } = await queues.poll(499)
+    expectEqual('before the due time', [ready, nextDueMs], [[], 500])
+    await queues.poll(500)
+    expectEqual('due', await claimIds(store, { nowMs: 500 }), 'a:1')
+    expectEqual('during the lease', (await queues.poll(leaseEndMs - 1)).ready, [])
+    await store.append({ ...job('expired'), expiresMs: leaseEndMs })
+    await store.append(message('plain'))
+    await queues.poll(leaseEndMs)
+    const later = { nowMs: leaseEndMs, untilMs: 2 * leaseEndMs, isAttempt: false }
+    expectEqual('lost', await claimIds(store, { ...later, route: 'lost' }), 'a:1')
+    expectEqual(
+      'unrouted',
+      await claimIds(store, { ...later, route: 'unrouted' }),
+      'expired:0,plain:0',
+    )
+    const placement = { ...waiting, route: 'eu' }
+    await store.settle(position, { ...retry, dueMs: 0, placement })
+    expectEqual('rerouted', await claimIds(store, { ...later, route: 'eu' }), 'a:1')
+  }),
 
-  queueTest('counts, lists, cancels and reschedules jobs by their state', async (store, queues) => {
+  test('counts, lists, cancels and reschedules jobs by their state', async ({ store, queues }) => {
     const first = await store.append(job('running'))
     await claim(store)
     await store.append(job('waiting'))
@@ -132,7 +116,7 @@ export const queueTests: readonly StoreConformanceTest[] = [
     expectEqual('due time, expiry', [moved?.runAtMs, moved?.expiresMs], [900, 100_400])
   }),
 
-  queueTest('keeps the failures of a job that was handed off', async (store) => {
+  test('keeps the failures of a job that was handed off', async ({ store }) => {
     const failures = [{ atMs: 7, code: 'ERR_NODOSUM_DELIVERY_UNKNOWN', message: 'lost' }]
     await store.append({ ...job('a'), failures })
     const [found] = await claim(store)
@@ -143,7 +127,7 @@ export const queueTests: readonly StoreConformanceTest[] = [
     )
   }),
 
-  queueTest('applies the terms of a retry', async (store, queues) => {
+  test('applies the terms of a retry', async ({ store, queues }) => {
     await store.append(job('retried'))
     const [{ position } = { position: 0 }] = await claim(store)
     await store.append(job('next'))
@@ -157,60 +141,60 @@ export const queueTests: readonly StoreConformanceTest[] = [
     expectEqual('envelope, expiry, due time', seen, [terms.envelope, 100_300, 500])
   }),
 
-  queueTest(
-    'ends the postponement of a job that was woken during its attempt',
-    async (store, queues) => {
-      const position = await store.append(job('a'))
-      const postpone = async (attempts: number): Promise<unknown[]> => {
-        const claim = { id: 'a', attempts, untilMs: leaseEndMs }
-        const terms = { attempts, claim, dueMs: 9_000, deferredMs: 50, wokenMs: 200 }
-        await store.settle(position, { ...retry, ...terms })
-        const [found] = await store.jobs({ nowMs: 100, id: 'a' }, firstPage)
-        return [found?.runAtMs, found?.expiresMs]
-      }
-      await claim(store)
-      await queues.markWoken('a')
-      const [marked] = await store.jobs({ nowMs: 100, id: 'a' }, firstPage)
-      if (store.shared === null) expectEqual('isWoken', marked?.isWoken, true)
-      expectEqual('woken', await postpone(1), [200, 100_000])
-      await queues.poll(200)
-      await claim(store, { nowMs: 200 })
-      expectEqual('the next attempt', await postpone(2), [9_000, 100_050])
-    },
-  ),
+  test('ends the postponement of a job that was woken during its attempt', async ({
+    store,
+    queues,
+  }) => {
+    const position = await store.append(job('a'))
+    const postpone = async (attempts: number): Promise<unknown[]> => {
+      const claim = { id: 'a', attempts, untilMs: leaseEndMs }
+      const terms = { attempts, claim, dueMs: 9_000, deferredMs: 50, wokenMs: 200 }
+      await store.settle(position, { ...retry, ...terms })
+      const [found] = await store.jobs({ nowMs: 100, id: 'a' }, firstPage)
+      return [found?.runAtMs, found?.expiresMs]
+    }
+    await claim(store)
+    await queues.markWoken('a')
+    const [marked] = await store.jobs({ nowMs: 100, id: 'a' }, firstPage)
+    if (store.shared === null) expectEqual('isWoken', marked?.isWoken, true)
+    expectEqual('woken', await postpone(1), [200, 100_000])
+    await queues.poll(200)
+    await claim(store, { nowMs: 200 })
+    expectEqual('the next attempt', await postpone(2), [9_000, 100_050])
+  }),
 
-  queueTest(
-    'changes the priority and envelope of jobs that are not running',
-    async (store, queues) => {
-      const running = await store.append(job('running'))
-      await claim(store)
-      const position = await store.append(job('rewritten'))
-      await store.append(job('raised'))
-      await store.append(job('high', { priority: 9 }))
-      await queues.raisePriority('shop', ['running', 'raised', 'high'], 5)
-      await queues.raisePriority('mail', ['rewritten'], 7)
-      const ids = ['running', 'rewritten', 'raised', 'high', 'unknown']
-      expectEqual('priorities', await Promise.all(ids.map((id) => queues.priorityOf(id))), [
-        0,
-        0,
-        5,
-        9,
-        null,
-      ])
-      const change = { isDead: false, envelope: '{"to":"b"}', priority: 7 }
-      expectEqual(
-        'running',
-        await store.rewrite({ ...change, id: 'running', position: running }),
-        false,
-      )
-      expectEqual('waiting', await store.rewrite({ ...change, id: 'rewritten', position }), true)
-      expectEqual('first', await claimIds(store, { limit: 1 }), 'high:1')
-      const [found] = await claim(store, { limit: 1 })
-      expectEqual('second', [found?.id, found?.envelope], ['rewritten', change.envelope])
-    },
-  ),
+  test('changes the priority and envelope of jobs that are not running', async ({
+    store,
+    queues,
+  }) => {
+    const running = await store.append(job('running'))
+    await claim(store)
+    const position = await store.append(job('rewritten'))
+    await store.append(job('raised'))
+    await store.append(job('high', { priority: 9 }))
+    await queues.raisePriority('shop', ['running', 'raised', 'high'], 5)
+    await queues.raisePriority('mail', ['rewritten'], 7)
+    const ids = ['running', 'rewritten', 'raised', 'high', 'unknown']
+    expectEqual('priorities', await Promise.all(ids.map((id) => queues.priorityOf(id))), [
+      0,
+      0,
+      5,
+      9,
+      null,
+    ])
+    const change = { isDead: false, envelope: '{"to":"b"}', priority: 7 }
+    expectEqual(
+      'running',
+      await store.rewrite({ ...change, id: 'running', position: running }),
+      false,
+    )
+    expectEqual('waiting', await store.rewrite({ ...change, id: 'rewritten', position }), true)
+    expectEqual('first', await claimIds(store, { limit: 1 }), 'high:1')
+    const [found] = await claim(store, { limit: 1 })
+    expectEqual('second', [found?.id, found?.envelope], ['rewritten', change.envelope])
+  }),
 
-  queueTest('lists the newest jobs first', async (store) => {
+  test('lists the newest jobs first', async ({ store }) => {
     await store.append(job('a'))
     await store.append({ ...job('mail'), application: 'mail' })
     const position = await store.append(job('b'))
@@ -229,7 +213,7 @@ export const queueTests: readonly StoreConformanceTest[] = [
     expectEqual('second page', await list(['waiting'], 'shop', position), ['a', false])
   }),
 
-  queueTest('tallies the jobs of a group, or leaves that to its caller', async (store) => {
+  test('tallies the jobs of a group, or leaves that to its caller', async ({ store }) => {
     const envelope = '{"group":"acme"}'
     for (const id of ['a', 'b']) await store.append({ ...job(id), envelope })
     await store.append(job('other'))

@@ -22,8 +22,7 @@ function shown(records: readonly JobRecord[]): string[] {
 
 /** Conformance tests for `records`. */
 export const recordTests: readonly StoreConformanceTest[] = [
-  test('keeps the records of a job across a restart', async ({ open }) => {
-    const first = await open()
+  test('keeps the records of a job across a restart', async ({ store: first, open }) => {
     await first.records.write(record('a', 'progress', '1'), false)
     await first.records.write(record('a', 'progress', '2'), true)
     await first.records.write(record('a', 'outcome', '3', 2_000), false)
@@ -37,8 +36,7 @@ export const recordTests: readonly StoreConformanceTest[] = [
     expectEqual('cluster', typeof records.cluster, 'string')
   }),
 
-  test('prunes expired records, except those of a stored job', async ({ open }) => {
-    const store = await open()
+  test('prunes expired records, except those of a stored job', async ({ store }) => {
     const { records } = store
     await store.append(job('stored'))
     for (const id of ['stored', 'gone']) await records.write(record(id, 'progress'), true)
@@ -51,8 +49,8 @@ export const recordTests: readonly StoreConformanceTest[] = [
     expectEqual('left', shown(left.flat()), ['later outcome {}', 'stored progress {}'])
   }),
 
-  test('lists, reads and removes the jobs that have an outcome', async ({ open }) => {
-    const { records } = await open()
+  test('lists, reads and removes the jobs that have an outcome', async ({ store }) => {
+    const { records } = store
     const { lists } = records
     const outcomes = [kept('a', 'all x', 100), kept('b', 'all y', 200), kept('c', 'all x', 300)]
     for (const one of [...outcomes, kept('d', 'other', 400)]) await records.write(one, true)
@@ -72,8 +70,7 @@ export const recordTests: readonly StoreConformanceTest[] = [
     expectEqual('records left', await lists.read(['c'], ['outcome', 'payload']), [])
   }),
 
-  test('counts each job once, whether it has a row, an outcome or both', async ({ open }) => {
-    const store = await open()
+  test('counts each job once, whether it has a row, an outcome or both', async ({ store }) => {
     for (const id of ['pending', 'both']) await store.append({ ...job(id), attempts: 1 })
     for (const id of ['both', 'finished']) await store.records.write(kept(id, 'all x', 100), true)
     const count = async (nowMs: number): Promise<number> => {

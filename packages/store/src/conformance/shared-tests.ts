@@ -12,12 +12,13 @@ function sharedTest(
   name: string,
   check: (store: MessageStore, shared: SharedJobs, harness: StoreHarness) => Promise<void>,
 ): StoreConformanceTest {
-  return test(`${name}, if it is shared`, async (harness) => {
-    const store = await harness.open()
+  return test(`${name}, if it is shared`, async ({ store, ...harness }) => {
     if (store.shared !== null) await check(store, store.shared, harness)
   })
 }
 
+const retry = { kind: 'postponed', dueMs: 500, attempts: 1, failures: [] } as const
+const death = { kind: 'dead', diedMs: 500, reason: 'ERR_NODOSUM_EXPIRED', failures: [] } as const
 const unique = { key: 'key~', replaces: false, expiresMs: 100_000 }
 const keyed = { orderingKey: unique.key }
 
@@ -28,19 +29,14 @@ export const sharedTests: readonly StoreConformanceTest[] = [
     const [a, b] = [await append('a'), await append('b'), await append('c'), await append('d')]
     await store.append(job('other', { orderingKey: 'account' }))
     expectEqual('the first of each key', await claimIds(store), 'a:1,other:1')
-    await store.settle(a, { kind: 'postponed', dueMs: 500, attempts: 1, failures: [] })
+    await store.settle(a, retry)
     expectEqual('during a backoff', await claimIds(store), '')
     await store.queues.poll(500)
     const later = { nowMs: 500 }
     expectEqual('the retry', await claimIds(store, later), 'a:2')
     await store.settle(a, { kind: 'delivered' })
     expectEqual('after an ack', await claimIds(store, later), 'b:1')
-    await store.settle(b, {
-      kind: 'dead',
-      diedMs: 500,
-      reason: 'ERR_NODOSUM_EXPIRED',
-      failures: [],
-    })
+    await store.settle(b, death)
     await store.queues.cancel('c')
     expectEqual('after a dead letter and a cancellation', await claimIds(store, later), 'd:1')
   }),
@@ -49,13 +45,7 @@ export const sharedTests: readonly StoreConformanceTest[] = [
     await store.append(job('held'))
     const taken = await store.append(job('taken'))
     const claims = await claim(store)
-    await store.settle(taken, {
-      kind: 'postponed',
-      dueMs: 0,
-      attempts: 1,
-      failures: [],
-      placement: waiting,
-    })
+    await store.settle(taken, { ...retry, dueMs: 0, placement: waiting })
     await claim(store)
     expectEqual('taken by others', await shared.queues.renew(claims, 2 * leaseEndMs, []), ['taken'])
     await store.queues.poll(leaseEndMs)
@@ -120,7 +110,6 @@ export const sharedTests: readonly StoreConformanceTest[] = [
     const [running] = (await shared.find('key~3', 100)) as [StoredJob]
     const replaced: string[] = []
     shared.watchReplaced(async ({ payload }) => void replaced.push(text(payload)))
-    const retry = { kind: 'postponed', dueMs: 500, attempts: 1, failures: [] } as const
     await store.settle(running.position, { ...retry, placement: { ...waiting, ...keyed } })
     expectEqual(
       'gave way',

@@ -121,15 +121,7 @@ class EncryptedStore implements MessageStore {
           ? key.then((one) => this.#encrypt(job, one))
           : this.#encrypt(job, key)
       },
-      openJob: async (job) => {
-        const summary = await this.#decryptSummary(job)
-        if (!('payload' in job && job.payload)) return summary
-        // A corrupt payload must not keep its job from being cancelled.
-        return {
-          ...summary,
-          payload: await this.#decryptPayload(job.payload, job).catch(() => undefined),
-        }
-      },
+      openJob: (job) => this.#decryptJob(job),
     }
     this.queues = store.queues
     this.records = encryptedRecords(store.records, cipher)
@@ -138,7 +130,7 @@ class EncryptedStore implements MessageStore {
     this.newest = {
       jobs: async (...query) => {
         const { rows, hasMore } = await newest.jobs(...query)
-        return { rows: await this.#decryptJobs(rows, false), hasMore }
+        return { rows: await Promise.all(rows.map((job) => this.#decryptJob(job))), hasMore }
       },
       deadLetters: async (...query) => this.#decryptLetters(await newest.deadLetters(...query)),
     }
@@ -148,7 +140,7 @@ class EncryptedStore implements MessageStore {
     // The index of groups cannot tell encrypted jobs apart, so those of applications and states do better.
     const hint = this.#keys && filter.hint ? { ...filter.hint, group: undefined } : filter.hint
     const jobs = await this.#store.jobs(hint ? { ...filter, hint } : filter, page)
-    return await this.#decryptJobs(jobs, filter.withPayload === true)
+    return await Promise.all(jobs.map((job) => this.#decryptJob(job, filter.withPayload)))
   }
 
   async tallyGroup(
@@ -160,19 +152,17 @@ class EncryptedStore implements MessageStore {
     return tallies?.every(({ envelope }) => envelope.startsWith('{')) ? tallies : null
   }
 
-  async #decryptJobs(jobs: readonly StoredJob[], needsPayload: boolean): Promise<StoredJob[]> {
-    // In a list, payloads are optional, and one that cannot be decrypted must not hide the other jobs.
-    const payloadOf = (payload: Uint8Array, job: StoredJob): Promise<Uint8Array | undefined> =>
-      this.#decryptPayload(payload, job).catch((error: unknown) => {
-        if (needsPayload) throw error
-        return undefined
-      })
-    return await Promise.all(
-      jobs.map(async (job) => ({
-        ...(await this.#decryptSummary(job)),
-        ...(job.payload && { payload: await payloadOf(job.payload, job) }),
-      })),
-    )
+  async #decryptJob<Job extends DeadLetter | StoredJob>(
+    job: Job,
+    needsPayload = false,
+  ): Promise<Job> {
+    const summary = await this.#decryptSummary(job)
+    if (!('payload' in job && job.payload)) return summary
+    // A payload that cannot be decrypted must neither hide the other jobs of a list, nor keep its job from being cancelled.
+    const payload = await this.#decryptPayload(job.payload, job).catch((error: unknown) => {
+      if (needsPayload) throw error
+    })
+    return { ...summary, payload }
   }
 
   get figures(): StoreStats {
@@ -257,16 +247,11 @@ class EncryptedStore implements MessageStore {
   settle(position: number, settlement: Settlement): Promise<boolean> {
     if (this.#keys === null || settlement.kind === 'delivered' || settlement.envelope === undefined)
       return this.#settle(position, settlement)
-    const job = {
-      position,
-      id: settlement.claim?.id ?? '',
-      envelope: settlement.envelope,
-      isDead: false,
-    }
+    const { claim, envelope } = settlement
     // The new envelope only adds statistics, which must not hold up the retry.
-    return this.#resealed(job)
+    return this.#resealed({ position, id: claim?.id ?? '', envelope, isDead: false })
       .catch(() => undefined)
-      .then((envelope) => this.#settle(position, { ...settlement, envelope }))
+      .then((sealed) => this.#settle(position, { ...settlement, envelope: sealed }))
   }
 
   #settle(position: number, settlement: Settlement): Promise<boolean> {
@@ -373,19 +358,13 @@ class EncryptedStore implements MessageStore {
   }
 
   /** Keeps the key and the sender of the old envelope, because they also open the payload. Undefined if the job is gone. */
-  async #resealed({
-    id,
-    position,
-    envelope,
-    isDead,
-  }: Omit<Rewrite, 'priority'>): Promise<string | undefined> {
+  async #resealed(job: Omit<Rewrite, 'priority'>): Promise<string | undefined> {
+    const { id, position, envelope, isDead } = job
     const store = this.#store
     // A shared store batches its lookups.
-    const stored = isDead
-      ? await this.#letterAt(position)
-      : (
-          await (store.shared?.find(id, 0) ?? store.jobs({ id, nowMs: 0 }, { after: 0, limit: 1 }))
-        )[0]
+    const [stored] = isDead
+      ? [await this.#letterAt(position)]
+      : await (store.shared?.find(id, 0) ?? store.jobs({ id, nowMs: 0 }, { after: 0, limit: 1 }))
     if (stored?.id !== id) return undefined
     const found = await this.#findKey(stored.envelope)
     if (found === null) return envelope

@@ -9,8 +9,8 @@ import type {
   StoredMessage,
 } from '@nodosum/kernel'
 import { jobStateOf } from '../job-state.ts'
+import { listScope } from '../record-rows.ts'
 import { wokenTurn } from '../woken-turn.ts'
-import { countKeptJobs } from './memory-kept-lists.ts'
 
 export interface Row extends StoredMessage {
   readonly death: Pick<DeadLetter, 'diedMs' | 'reason'> | null
@@ -233,4 +233,21 @@ export function memoryQueues(
     },
   }
   return queues
+}
+
+/** @param stored the ids of the jobs that still have their row, and are counted there */
+function countKeptJobs(
+  records: Iterable<JobRecord>,
+  stored: ReadonlySet<string>,
+  nowMs: number,
+  prefix: string,
+): [list: string, count: number][] {
+  const listByJob = new Map<string, string>()
+  for (const { id, name, expiresMs } of records) {
+    const job = name.slice(name.indexOf('.') + 1)
+    if (id.startsWith(listScope + prefix) && expiresMs > nowMs && !stored.has(job))
+      listByJob.set(job, id.slice(listScope.length))
+  }
+  const lists = Map.groupBy(listByJob.values(), (list) => list)
+  return [...lists].map(([list, { length }]) => [list, length])
 }

@@ -4,6 +4,7 @@ import type {
   JobQueues,
   JobRecord,
   JobRecords,
+  KeptLists,
   MessageToStore,
   RunEnd,
   ScheduleRow,
@@ -12,8 +13,7 @@ import type {
   StoredJob,
   StoredRun,
 } from '@nodosum/kernel'
-import { withAttached } from '../record-rows.ts'
-import { memoryKeptLists } from './memory-kept-lists.ts'
+import { inScope, listScope, withAttached } from '../record-rows.ts'
 import { deadLetterOf, jobOf, type Row, rescheduled } from './memory-queues.ts'
 
 export interface MemoryTables {
@@ -56,6 +56,34 @@ export function memoryRecords(tables: () => MemoryTables): JobRecords {
         const isNeeded = stored.has(job) || (records.get(`${job} outcome`)?.expiresMs ?? 0) > nowMs
         if (expiresMs <= nowMs && (name === 'outcome' || !isNeeded)) records.delete(key)
       }
+    },
+  }
+}
+
+/** @param records by id and name */
+function memoryKeptLists(records: () => Map<string, JobRecord>): KeptLists {
+  const entries = (prefix = ''): JobRecord[] =>
+    [...records().values()]
+      .filter(({ id }) => id.startsWith(listScope + prefix))
+      .map((one) => ({ ...one, id: one.id.slice(listScope.length) }))
+  return {
+    names: async (prefix) => [...new Set(entries(prefix).map(({ id }) => id))],
+    entries: async (lists, { from, before, limit }) =>
+      entries()
+        .filter(({ id, name }) => lists.includes(id) && name >= from && name < before)
+        .sort((one, other) => (one.name < other.name ? 1 : -1))
+        .slice(0, limit),
+    read: async (ids, names) =>
+      ids.flatMap((id) => names.flatMap((name) => records().get(`${id} ${name}`) ?? [])),
+    // Each outcome is written together with its entries.
+    unlisted: async () => [],
+    hasOtherClusters: async () => false,
+    enlist: async () => undefined,
+    remove: async (listed, ids) => {
+      for (const { id, name } of inScope(listed)) records().delete(`${id} ${name}`)
+      for (const id of ids)
+        for (const name of ['labels', 'payload', 'progress']) records().delete(`${id} ${name}`)
+      return ids.filter((id) => records().delete(`${id} outcome`)).length
     },
   }
 }

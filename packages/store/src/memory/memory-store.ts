@@ -82,6 +82,8 @@ function memoryDatabase(leaseMs: number | null): (isKilled: () => boolean) => Me
     }
     const dead = (filter: DeadLetterFilter): Row[] =>
       [...tables().messages.values()].filter((row) => matches(row, filter))
+    const deleteAll = (rows: readonly Row[]): number =>
+      rows.filter(({ position }) => messages.delete(position)).length
 
     const append = (
       { placement, failures = [], ...message }: MessageToStore,
@@ -264,18 +266,12 @@ function memoryDatabase(leaseMs: number | null): (isKilled: () => boolean) => Me
           envelope,
           queue: { ...row.queue, priority, groupLimit },
         })),
-      purge: async (filter) => {
-        const gone = dead(filter)
-        for (const { position } of gone) messages.delete(position)
-        return gone.length
-      },
+      purge: async (filter) => deleteAll(dead(filter)),
       remove: async (positions) =>
         positions.filter((position) => change(position, true, () => null)).length,
       trimDeadLetters: async (keep, limit) => {
         const letters = dead({})
-        const gone = letters.slice(0, Math.min(limit, Math.max(0, letters.length - keep)))
-        for (const { position } of gone) messages.delete(position)
-        return gone.length
+        return deleteAll(letters.slice(0, Math.min(limit, Math.max(0, letters.length - keep))))
       },
       // The record of a transaction outlasts the window, and a test ends soon.
       forgetKeys: async () => check(),

@@ -1,24 +1,9 @@
-/** Reads and counts the rows of one group along the indexes of migration 12. */
-import type { JobState } from '@nodosum/kernel'
-import { groupKeys, postgresGroupName } from '../group-names.ts'
+import { type GroupFilter, groupKeys, type Page, postgresGroupName } from '../group-names.ts'
 import { jobStateSql, runAtSql } from '../job-state.ts'
 import { groupNameIndexes } from './online-indexes.ts'
 import type { PostgresConnection } from './postgres-connection.ts'
 import { deadLetterColumns, inIndexOrder, jobColumns, unplanned } from './postgres-sql.ts'
 import type { SqlRow } from './sql-statement.ts'
-
-interface Filter {
-  readonly group: string
-  readonly nowMs: number
-  readonly application?: string | undefined
-  readonly state?: JobState | undefined
-  readonly payloadBytesMax?: number | undefined
-}
-
-interface Page {
-  readonly after: number
-  readonly limit: number
-}
 
 interface Settings {
   readonly schema: string
@@ -40,7 +25,7 @@ export class PostgresGroupRows {
     this.#settings = settings
   }
 
-  list(filter: Filter, page: Page): Promise<readonly SqlRow[] | null> {
+  list(filter: GroupFilter, page: Page): Promise<readonly SqlRow[] | null> {
     const columns =
       filter.state === 'dead'
         ? deadLetterColumns
@@ -50,7 +35,7 @@ export class PostgresGroupRows {
     return this.#run((rows) => `SELECT ${columns} FROM ${rows}`, filter, page, extra)
   }
 
-  tally(filter: Filter, page: Page): Promise<readonly SqlRow[] | null> {
+  tally(filter: GroupFilter, page: Page): Promise<readonly SqlRow[] | null> {
     const [state, runAt] = filter.state === 'dead' ? ["'dead'::text", '0'] : [stateSql, runAtSql]
     const sql = (rows: string): string => `SELECT application, envelope, state,
         json_agg(id)::text AS ids, min(run_at) AS first_ms, max(position) AS last
@@ -61,7 +46,7 @@ export class PostgresGroupRows {
 
   async #run(
     sqlOf: (rows: string) => string,
-    filter: Filter,
+    filter: GroupFilter,
     { after, limit }: Page,
     extra: readonly (number | null)[],
   ): Promise<readonly SqlRow[] | null> {

@@ -2,8 +2,7 @@
 import type { NewestRows } from '@nodosum/kernel'
 import { jobStateSql } from '../job-state.ts'
 import { postgresHint, postgresHintValues } from '../list-hint.ts'
-import { deadLetterOf } from '../message-rows.ts'
-import { newestJobs } from '../newest-rows.ts'
+import { deadLetterOf, newestJobs } from '../message-rows.ts'
 import type { PostgresConnection } from './postgres-connection.ts'
 import {
   deadLetterColumns,

@@ -4,7 +4,13 @@ import { maxDateMs } from '../job-state.ts'
 import { sqliteHint } from '../list-hint.ts'
 import { runAtOf, unrouted } from '../message-rows.ts'
 import type { SqlRow } from '../postgres/sql-statement.ts'
-import { newEnvelope, type QueueStatement, queuedRow, queuedRowIf } from './queue-table.ts'
+import {
+  letterColumns,
+  newEnvelope,
+  type QueueStatement,
+  queuedRow,
+  queuedRowIf,
+} from './queue-table.ts'
 import type { groupStatements } from './sqlite-group-rows.ts'
 import type { NewestStatement } from './sqlite-newest.ts'
 import type { RecordStatement } from './sqlite-records.ts'
@@ -40,8 +46,7 @@ export const deadIndexes: Readonly<Record<string, string>> = Object.fromEntries(
 
 /** @param key selects one of `deadIndexes`. The plus keeps SQLite from the index by time, whose rows it would sort */
 function listDead(key: string): string {
-  return `SELECT position, id, application, envelope, length(payload) AS payload_bytes, accepted_ms, expires_ms,
-      attempts, failures, died_ms, reason FROM messages
+  return `SELECT ${letterColumns} FROM messages
     WHERE ${key} AND ${filter.replace('died_ms <', '+died_ms <')} AND ${sqliteHint('died_ms')}
       AND position > ? ORDER BY position LIMIT ?`
 }

@@ -19,6 +19,7 @@ import { changeAllRows } from './row-batches.ts'
 import { salvage } from './salvage.ts'
 import { isCorrupt, isFull, storeError } from './sqlite-errors.ts'
 import { groupIndexes, groupStatements } from './sqlite-group-rows.ts'
+import { keptStatements } from './sqlite-kept-lists.ts'
 import { newestStatements } from './sqlite-newest.ts'
 import { recordStatements } from './sqlite-records.ts'
 import { type OpenedFile, type OpenedTable, SqliteStore } from './sqlite-store.ts'
@@ -83,6 +84,7 @@ async function openThread(path: string, nowMs: number): Promise<OpenedFile> {
       ...deadIndexes,
       ...groupIndexes,
       ...groupStatements,
+      ...keptStatements,
       ...recordStatements,
     },
     needReserve,

@@ -32,6 +32,9 @@ export const queuedRowIf: string = `INSERT INTO messages (${newColumns}) SELECT 
 export const jobColumns: string = `position, id, application, envelope, length(payload) AS payload_bytes, accepted_ms,
   expires_ms, attempts, failures, ${runAtSql} AS run_at_ms, ${jobStateSql('?')} AS state`
 
+export const letterColumns = `position, id, application, envelope, length(payload) AS payload_bytes, accepted_ms, expires_ms,
+  attempts, failures, died_ms, reason`
+
 const head = `SELECT position FROM messages INDEXED BY turns WHERE ${ready}`
 const headOrder = `ORDER BY application, route, priority DESC, ${place} LIMIT 1`
 

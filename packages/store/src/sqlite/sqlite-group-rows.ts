@@ -1,8 +1,8 @@
 /** The statements that read and count the rows of one group. Each ends with the parameters of `groupValues`. */
-import type { JobState } from '@nodosum/kernel'
-import { groupKeys, sqliteGroupName } from '../group-names.ts'
+
+import { type GroupFilter, groupKeys, type Page, sqliteGroupName } from '../group-names.ts'
 import { jobStateSql, runAtSql } from '../job-state.ts'
-import { jobColumns } from './queue-table.ts'
+import { jobColumns, letterColumns } from './queue-table.ts'
 
 const { condition, key } = sqliteGroupName
 const isPending = '(died_ms IS NULL)'
@@ -17,27 +17,19 @@ const part = `SELECT * FROM (SELECT position FROM messages WHERE ${condition} AN
   AND position > ? AND application = coalesce(?, application) AND coalesce(${state} = ?, 1) ORDER BY position LIMIT ?)`
 const rows = `messages WHERE position IN (${[part, part, part].join(' UNION ALL ')}) ORDER BY position LIMIT ?`
 
-export const groupStatements: Readonly<
-  Record<'groupJobs' | 'groupLetters' | 'groupTally', string>
-> = {
+export const groupStatements = {
   groupJobs: `SELECT ${jobColumns}, iif(length(payload) <= ?, payload, NULL) AS payload FROM ${rows}`,
-  groupLetters: `SELECT position, id, application, envelope, length(payload) AS payload_bytes, accepted_ms, expires_ms,
-    attempts, failures, died_ms, reason FROM ${rows}`,
+  groupLetters: `SELECT ${letterColumns} FROM ${rows}`,
   groupTally: `SELECT application, envelope, state, json_group_array(id) AS ids, min(run_at) AS first_ms, max(position) AS last
     FROM (SELECT position, id, application, envelope, ${state} AS state, ${runAtSql} AS run_at FROM ${rows})
     GROUP BY application, envelope, state`,
 }
 
 export function groupValues(
-  group: string,
-  filter: {
-    readonly nowMs: number
-    readonly application?: string | undefined
-    readonly state?: JobState | undefined
-  },
-  { after, limit }: { readonly after: number; readonly limit: number },
+  filter: GroupFilter,
+  { after, limit }: Page,
 ): (string | number | null)[] {
-  const { nowMs, application = null, state: wanted = null } = filter
+  const { group, nowMs, application = null, state: wanted = null } = filter
   const values = [Number(wanted !== 'dead'), after, application, nowMs, wanted, limit]
   return [...groupKeys(group).flatMap((one) => [one, ...values]), limit]
 }

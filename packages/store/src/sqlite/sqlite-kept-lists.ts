@@ -13,21 +13,11 @@ const isUnlisted = `name = 'outcome' AND instr(id, ' ') = 0 AND substr(value, -1
 const given = '(SELECT value FROM json_each(?))'
 
 /** Rows per statement of a count, so that writes wait only a few milliseconds. */
-const countedRows = 4_000
+export const countedRows = 4_000
 
-export type ListStatement =
-  | 'createUnlisted'
-  | 'keptLists'
-  | 'keptEntries'
-  | 'countKept'
-  | 'keptRecords'
-  | 'unlisted'
-  | 'addEntries'
-  | 'markListed'
-  | 'removeEntries'
-  | 'removeKept'
+export type ListStatement = keyof typeof keptStatements
 
-export const listStatements: Readonly<Record<ListStatement, string>> = {
+export const keptStatements = {
   createUnlisted: `CREATE INDEX IF NOT EXISTS unlisted ON job_records (id) WHERE ${isUnlisted}`,
   keptLists: `WITH RECURSIVE lists (list) AS (SELECT ? UNION ALL
       SELECT (SELECT min(id) FROM job_records WHERE id > list AND id < ?) FROM lists WHERE list IS NOT NULL)
@@ -53,21 +43,6 @@ export const listStatements: Readonly<Record<ListStatement, string>> = {
 }
 
 type Run = (statement: ListStatement, ...values: SqlValue[]) => Promise<readonly SqlRow[]>
-
-/** @param except the ids of jobs to leave out. It may grow during the count */
-export async function countEntries(
-  run: Run,
-  list: string,
-  nowMs: number,
-  except: readonly string[],
-): Promise<number> {
-  for (let [total, after] = [0, '']; ;) {
-    const [part] = await run('countKept', nowMs, JSON.stringify(except), listScope + list, after)
-    total += Number(part?.count ?? 0)
-    if (part?.scanned !== countedRows) return total
-    after = String(part.last)
-  }
-}
 
 /** @param run returns no rows while the file has no records */
 export function sqliteKeptLists(run: Run): KeptLists {

@@ -1,11 +1,19 @@
 /** Reads the newest jobs and dead letters of a SQLite store. */
+
 import type { NewestRows } from '@nodosum/kernel'
 import { jobStateSql } from '../job-state.ts'
 import { sqliteHint, sqliteHintValues } from '../list-hint.ts'
-import { deadLetterOf } from '../message-rows.ts'
-import { newestJobs } from '../newest-rows.ts'
+import { deadLetterOf, newestJobs } from '../message-rows.ts'
 import type { SqlRow } from '../postgres/sql-statement.ts'
-import { claimed, jobColumns, place, ready, timed, timedRows } from './queue-table.ts'
+import {
+  claimed,
+  jobColumns,
+  letterColumns,
+  place,
+  ready,
+  timed,
+  timedRows,
+} from './queue-table.ts'
 import type { SqlValue } from './sqlite-worker.ts'
 
 export type NewestStatement = 'newestInTail' | 'newestInIndexes' | 'newestDead' | 'newestDeadOf'
@@ -37,13 +45,10 @@ const sameRoute = 'application = queue.application AND route = queue.route'
 const inQueue = `${readyRows} AND ${sameRoute} AND priority = queue.priority`
 const firstTimed = (condition: string): string =>
   `(SELECT application FROM messages INDEXED BY timed WHERE ${timed} AND ${condition} ORDER BY application LIMIT 1)`
-const timedParts = Object.entries(timedRows).map(
-  ([
-    state,
-    rows,
-  ]) => `SELECT * FROM (SELECT position FROM applications CROSS JOIN messages INDEXED BY ${rows}
-    AND application = applications.name AND ${wants(`'${state}'`)} AND ${isBefore} ${newest})`,
-)
+const timedPart = (state: string, rows: string): string =>
+  `SELECT * FROM (SELECT position FROM applications CROSS JOIN messages INDEXED BY ${rows}
+    AND application = applications.name AND ${wants(`'${state}'`)} AND ${isBefore} ${newest})`
+const timedParts = Object.entries(timedRows).map((entry) => timedPart(...entry))
 
 /**
  * Loose index scans find each queue and priority, and each application with timed rows. A queue is sorted by place,
@@ -69,8 +74,7 @@ const inIndexes = `heads (position) AS (SELECT ${first(`application >= coalesce(
     UNION ALL ${timedParts.join(' UNION ALL ')}) ${newest})`
 
 function deadSql(application: string): string {
-  return `SELECT position, id, application, envelope, length(payload) AS payload_bytes, accepted_ms, expires_ms,
-      attempts, failures, died_ms, reason FROM messages
+  return `SELECT ${letterColumns} FROM messages
     WHERE died_ms IS NOT NULL AND (died_ms, position) < (?, ?) AND ${application}
       AND ${sqliteHint('died_ms')} ORDER BY died_ms DESC, position DESC LIMIT ?`
 }

@@ -2,9 +2,10 @@ import type { JobCounts, JobQueues, MessageStore, StoredJob } from '@nodosum/ker
 import { sqliteHintValues } from '../list-hint.ts'
 import { countsOf, jobOf, queueHeadOf } from '../message-rows.ts'
 import type { SqlRow } from '../postgres/sql-statement.ts'
+import { listScope } from '../record-rows.ts'
 import type { QueueStatement } from './queue-table.ts'
 import { runWithinSpace } from './row-batches.ts'
-import { countEntries, type ListStatement } from './sqlite-kept-lists.ts'
+import { countedRows, type ListStatement } from './sqlite-kept-lists.ts'
 import type { SqliteWakeUps } from './sqlite-wake-ups.ts'
 import type { SqlValue } from './sqlite-worker.ts'
 
@@ -62,12 +63,18 @@ export class SqliteQueues implements JobQueues {
     const [version, dead] = [this.#store.deadVersion(), this.#dead]
     if (dead?.version === version && this.#store.isMostlyDead())
       return countsOf([...dead.rows, ...(await this.#countPending(nowMs))], isDormant)
-    const rows: SqlRow[] = []
-    for await (const range of this.#ranges(0)) {
-      rows.push(...(await this.#rows('countJobs', [nowMs, ...range])))
-    }
+    const rows = await this.#countAll(nowMs)
     this.#dead = { version, rows: rows.filter(({ state }) => state === 'dead') }
     return countsOf(rows, isDormant)
+  }
+
+  async #countAll(nowMs: number, progress = { last: 0 }): Promise<readonly SqlRow[]> {
+    const rows: SqlRow[] = []
+    for await (const range of this.#ranges(0)) {
+      progress.last = range[1]
+      rows.push(...(await this.#rows('countJobs', [nowMs, ...range])))
+    }
+    return rows
   }
 
   /** Finds the pending jobs by their index, so that it reads none of the dead letters between them. */
@@ -87,24 +94,24 @@ export class SqliteQueues implements JobQueues {
     const progress = { last: 0, finished: [] }
     this.#counting.add(progress)
     try {
-      const rows: SqlRow[] = []
-      for await (const range of this.#ranges(0)) {
-        progress.last = range[1]
-        rows.push(...(await this.#rows('countJobs', [nowMs, ...range])))
-      }
+      const rows = await this.#countAll(nowMs, progress)
       const kept: [string, number][] = []
-      for (const list of await this.#store.keptLists(prefix)) {
-        const count = await countEntries(
-          (statement, ...values) => this.#rows(statement, values),
-          list,
-          nowMs,
-          progress.finished,
-        )
-        kept.push([list, count])
-      }
+      for (const list of await this.#store.keptLists(prefix))
+        kept.push([list, await this.#countEntries(list, nowMs, progress.finished)])
       return { stored: countsOf(rows), kept }
     } finally {
       this.#counting.delete(progress)
+    }
+  }
+
+  /** @param except the ids of jobs to leave out. It may grow during the count */
+  async #countEntries(list: string, nowMs: number, except: readonly string[]): Promise<number> {
+    for (let [total, after] = [0, '']; ;) {
+      const values = [nowMs, JSON.stringify(except), listScope + list, after]
+      const [part] = await this.#rows('countKept', values)
+      total += Number(part?.count ?? 0)
+      if (part?.scanned !== countedRows) return total
+      after = String(part.last)
     }
   }
 

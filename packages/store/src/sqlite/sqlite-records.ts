@@ -4,32 +4,17 @@ import type { JobRecord, JobRecords, KeptLists } from '@nodosum/kernel'
 import { recordOf } from '../message-rows.ts'
 import type { SqlRow } from '../postgres/sql-statement.ts'
 import { recordRows } from '../record-rows.ts'
+import { claimed } from './queue-table.ts'
 import { changeAllRows } from './row-batches.ts'
-import {
-  type ListStatement,
-  listedMark,
-  listStatements,
-  sqliteKeptLists,
-} from './sqlite-kept-lists.ts'
+import { type ListStatement, listedMark, sqliteKeptLists } from './sqlite-kept-lists.ts'
 import type { SqlValue } from './sqlite-worker.ts'
 
-const claimed = Number.MAX_SAFE_INTEGER
 const renewalMs = 3_600_000
 const evictionRows = 64
 
-export type RecordStatement =
-  | ListStatement
-  | 'createRecords'
-  | 'createRecordExpiry'
-  | 'hasRecords'
-  | 'readAllRecords'
-  | 'readRecords'
-  | 'writeRecord'
-  | 'renewRecords'
-  | 'pruneRecords'
+export type RecordStatement = ListStatement | keyof typeof recordStatements
 
-export const recordStatements: Readonly<Record<RecordStatement, string>> = {
-  ...listStatements,
+export const recordStatements = {
   createRecords: `CREATE TABLE IF NOT EXISTS job_records (id TEXT NOT NULL, name TEXT NOT NULL,
     value TEXT NOT NULL, expires_ms INTEGER NOT NULL, PRIMARY KEY (id, name)) STRICT`,
   createRecordExpiry: 'CREATE INDEX IF NOT EXISTS record_expiry ON job_records (expires_ms)',
@@ -57,11 +42,7 @@ interface SqliteRecordsDependencies {
 
 export class SqliteRecords implements JobRecords {
   readonly cluster = ''
-  readonly lists: KeptLists = sqliteKeptLists(async (statement, ...values) => {
-    if (!(await this.#exists())) return []
-    if (statement === 'unlisted') await this.#store.run('createUnlisted', [])
-    return (await this.#store.run(statement, values)) as SqlRow[]
-  })
+  readonly lists: KeptLists = sqliteKeptLists((...query) => this.#rows(...query))
   readonly #store: SqliteRecordsDependencies
   /** The first write creates the table, so that a file without kept jobs stays as it is. */
   #hasTable = false
@@ -72,13 +53,11 @@ export class SqliteRecords implements JobRecords {
   }
 
   async readAll(id: string, nowMs: number): Promise<JobRecord[]> {
-    if (!(await this.#exists())) return []
-    return ((await this.#store.run('readAllRecords', [id, nowMs])) as SqlRow[]).map(recordOf)
+    return (await this.#rows('readAllRecords', id, nowMs)).map(recordOf)
   }
 
   async read(id: string): Promise<JobRecord[]> {
-    if (!(await this.#exists())) return []
-    return ((await this.#store.run('readRecords', [id])) as SqlRow[]).map(recordOf)
+    return (await this.#rows('readRecords', id)).map(recordOf)
   }
 
   async write(record: JobRecord, overwrites: boolean): Promise<void> {
@@ -112,6 +91,12 @@ export class SqliteRecords implements JobRecords {
       this.#eviction = null
     })
     return this.#eviction
+  }
+
+  async #rows(statement: RecordStatement, ...values: SqlValue[]): Promise<SqlRow[]> {
+    if (!(await this.#exists())) return []
+    if (statement === 'unlisted') await this.#store.run('createUnlisted', [])
+    return (await this.#store.run(statement, values)) as SqlRow[]
   }
 
   async #exists(): Promise<boolean> {

@@ -157,18 +157,15 @@ export class SqliteStore implements MessageStore {
     const group =
       filter.id === undefined && filter.state !== 'dead' ? filter.hint?.group : undefined
     if (group === undefined) return await this.#queues.list(filter, page)
-    const values = [
-      filter.nowMs,
-      filter.payloadBytesMax ?? null,
-      ...groupValues(group, filter, page),
-    ]
+    const { nowMs, payloadBytesMax = null } = filter
+    const values = [nowMs, payloadBytesMax, ...groupValues({ ...filter, group }, page)]
     return ((await this.#run('groupJobs', values)) as Rows).map(jobOf)
   }
 
   async tallyGroup(
     ...[filter, page]: Parameters<MessageStore['tallyGroup']>
   ): Promise<readonly GroupTally[] | null> {
-    const values = [filter.nowMs, ...groupValues(filter.group, filter, page)]
+    const values = [filter.nowMs, ...groupValues(filter, page)]
     return tallyOf((await this.#run('groupTally', values)) as Rows)
   }
 
@@ -368,7 +365,7 @@ export class SqliteStore implements MessageStore {
     const { id, application } = filter
     const group = groupOfLetters(filter)
     if (group !== undefined) {
-      const values = groupValues(group, { application, state: 'dead', nowMs: 0 }, { after, limit })
+      const values = groupValues({ group, application, state: 'dead', nowMs: 0 }, { after, limit })
       return ((await this.#run('groupLetters', values)) as Rows).map(deadLetterOf)
     }
     const byApplication = application == null ? 'list' : 'listByApplication'

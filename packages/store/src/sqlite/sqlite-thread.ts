@@ -66,11 +66,13 @@ export class SqliteThread {
   measured = 0
   /** Whether the disk was nearly full at the last reply. Always false without `needReserve`. */
   isDiskLow = false
-  #waitingBytes = 0
+  /** Bytes of queued and running statements, including per-statement overhead. */
+  waitingBytes = 0
+  /** Whether the worker exited unexpectedly. Its unconfirmed writes may or may not be on disk. */
+  isLost = false
   #isScheduled = false
   #backup: PromiseWithResolvers<void> | null = null
   #failure: Error | null = null
-  #isLost = false
   #closing: PromiseWithResolvers<void> | null = null
 
   private constructor(worker: Worker, isExclusive: boolean) {
@@ -98,16 +100,6 @@ export class SqliteThread {
     return new SqliteThread(worker, workerData.isExclusive === true)
   }
 
-  /** Bytes of queued and running statements, including per-statement overhead. */
-  get waitingBytes(): number {
-    return this.#waitingBytes
-  }
-
-  /** Whether the worker exited unexpectedly. Its unconfirmed writes may or may not be on disk. */
-  get isLost(): boolean {
-    return this.#isLost
-  }
-
   countTables(tables: Pick<TableSizes, 'add'>): void {
     tables.add('waiting_statements', this.#waiting)
   }
@@ -130,7 +122,7 @@ export class SqliteThread {
       if (!this.#waiting.offer({ operation, bytes, resolve, reject })) {
         return reject(new Error('the SQLite statement queue is full'))
       }
-      this.#waitingBytes += bytes
+      this.waitingBytes += bytes
       if (!this.#awaitsReply) this.#scheduleBatch()
     })
   }
@@ -221,7 +213,7 @@ export class SqliteThread {
     this.isDiskLow = reply.isDiskLow
     const done = this.#running
     // Free the capacity before resolving, because the callers may write again.
-    this.#waitingBytes -= this.#runningBytes
+    this.waitingBytes -= this.#runningBytes
     this.#running = []
     this.#runningBytes = 0
     this.#awaitsReply = false
@@ -236,12 +228,12 @@ export class SqliteThread {
 
   /** Rejects all outstanding work after the worker has exited. */
   #onFailure(error: Error): void {
-    this.#isLost = this.#closing === null
+    this.isLost = this.#closing === null
     this.#failure ??= error
     for (const { reject } of [...this.#running, ...this.#waiting.clear()]) reject(error)
     this.#running = []
     this.#runningBytes = 0
-    this.#waitingBytes = 0
+    this.waitingBytes = 0
     this.#backup?.reject(error)
     this.#backup = null
     this.#closing?.resolve()
