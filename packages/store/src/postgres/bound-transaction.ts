@@ -1,10 +1,11 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { isProxy } from 'node:util/types'
 import { type DatabaseClient, NodosumError } from '@nodosum/kernel'
 import { batchLimits } from '../write-batcher.ts'
-import { PerConnection, TaskQueue } from './client-queue.ts'
 import { queryBehindOthers } from './pg-pool.ts'
 import { sqlStateOf, storeFailed } from './postgres-errors.ts'
-import { execute, isInTransaction, withOptionalRows } from './sql-client.ts'
-import { isWrapper, keepsOrder, libraryOf } from './sql-libraries.ts'
+import { execute, isInTransaction, poolOf, withOptionalRows } from './sql-client.ts'
+import { isPgClient, isWrapper, keepsOrder, libraryOf } from './sql-libraries.ts'
 import type { SqlRow } from './sql-statement.ts'
 import { guardStatement, newMark, readGuarded } from './transaction-sql.ts'
 
@@ -68,7 +69,44 @@ interface Batch<Item, Result> {
   readonly results: Promise<readonly Result[]>
 }
 
-const sessions = new PerConnection<Session>()
+/** Runs tasks one at a time, in order. The first starts synchronously. */
+class TaskQueue {
+  #pending = 0
+  #last: Promise<unknown> = Promise.resolve()
+
+  run<Result>(task: () => Promise<Result>): Promise<Result> {
+    const running = this.#pending++ === 0 ? task() : this.#last.then(task)
+    const finished = (): number => this.#pending--
+    this.#last = running.then(finished, finished)
+    return running
+  }
+}
+
+const knownSessions = new WeakMap<object, Session>()
+const callersSessions = new AsyncLocalStorage<Map<object, Session>>()
+
+function sessionOf(client: DatabaseClient): Session {
+  const sessions = isOneConnection(client) ? knownSessions : sessionsOfThisCaller()
+  return sessions.getOrInsertComputed(client, () => new Session())
+}
+
+/**
+ * A wrapper may lead each caller to another transaction, by async context. So only the calls that one caller makes
+ * without an await between them are known to share a connection.
+ */
+function sessionsOfThisCaller(): Map<object, Session> {
+  const current = callersSessions.getStore()
+  if (current?.size) return current
+  const sessions = new Map<object, Session>()
+  callersSessions.enterWith(sessions)
+  queueMicrotask(() => sessions.clear())
+  return sessions
+}
+
+function isOneConnection(client: DatabaseClient): boolean {
+  if (isProxy(client) || poolOf(client) !== null) return false
+  return isInTransaction(client) === true || isPgClient(client)
+}
 
 /**
  * A caller's client, bound to the transaction that was open when the call began. A statement that is ready at that
@@ -108,7 +146,7 @@ export class BoundTransaction {
     const isOpen = isInTransaction(client)
     // Every call that takes a transaction returns a promise.
     if (isOpen === false) return Promise.reject(noTransactionError()) as Result
-    const session = sessions.of(client, () => new Session())
+    const session = sessionOf(client)
     // A connection responds in order, so the oldest statement in flight runs in the transaction that the caller sees.
     const mark = session.inFlight[0] ?? new Mark()
     mark.bound ??= new BoundTransaction(client, session, mark, isOpen === true)

@@ -6,9 +6,8 @@
 import { type DatabaseClient, NodosumError } from '@nodosum/kernel'
 import { listNames } from '@nodosum/kernel/internal'
 import type { PostgresConnection } from './postgres-connection.ts'
-import { sqlStateOf } from './postgres-errors.ts'
+import { readOnlyState, sqlStateOf } from './postgres-errors.ts'
 
-const readOnlyState = '25006'
 const noPrivilegeState = '42501'
 /** That of the error which `clusterSql` raises. */
 const undefinedObjectState = '42704'

@@ -1,9 +1,15 @@
 import { type DatabaseClient, isNodosumError } from '@nodosum/kernel'
 import { queueHeadOf } from '../message-rows.ts'
-import type { KeySql } from './key-sql.ts'
 import { isLocked, LockAwareBatcher } from './lock-aware-batcher.ts'
 import type { RunOptions } from './postgres-connection.ts'
-import { positionsOf, withBriefLockWait } from './postgres-sql.ts'
+import {
+  briefLockWait,
+  isParked,
+  parkedMs,
+  placeColumns,
+  positionsOf,
+  withBriefLockWait,
+} from './postgres-sql.ts'
 import type { SqlRow } from './sql-statement.ts'
 
 /** Bounds the background retries for keys whose next job is locked. Beyond it, `recoverKeys` wakes them. */
@@ -12,16 +18,24 @@ const lockedMax = { ms: 60_000, keys: 10_000 }
 /** Keys that an ack has left empty are checked once more after this time, or once there are this many. */
 const recheck = { ms: 1_000, keys: 1_000 }
 
-interface KeyedQueues {
-  run(text: string, values: readonly unknown[], options?: RunOptions): Promise<readonly SqlRow[]>
+type Run = (
+  text: string,
+  values: readonly unknown[],
+  options?: RunOptions,
+) => Promise<readonly SqlRow[]>
+
+/** What keys and groups use of `PostgresQueues`. */
+export interface KeyedQueues {
+  onReady: ((job: ReturnType<typeof queueHeadOf>) => void) | undefined
+  readonly run: Run
+  readonly requeue: Run
   requeued(rows: readonly SqlRow[]): void
   giveWay(attemptsById: Readonly<Record<string, number | string>>, nowMs: number): Promise<string[]>
 }
 
 /** Parks the jobs whose ordering key is busy, and wakes each when its turn comes. */
 export class OrderingKeys {
-  onReady: ((job: ReturnType<typeof queueHeadOf>) => void) | undefined
-  readonly #sql: KeySql
+  readonly #sql: ReturnType<typeof keySql>
   readonly #queues: KeyedQueues
   readonly #emptied: SqlRow[] = []
   #timer: NodeJS.Timeout | undefined
@@ -31,8 +45,8 @@ export class OrderingKeys {
     return await this.#advance(keys)
   }, lockedMax.ms)
 
-  constructor(sql: KeySql, queues: KeyedQueues) {
-    this.#sql = sql
+  constructor(schema: string, queues: KeyedQueues) {
+    this.#sql = keySql(schema)
     this.#queues = queues
   }
 
@@ -86,6 +100,11 @@ export class OrderingKeys {
     return this.advance(this.#emptied.splice(0))
   }
 
+  /** Wakes the parked jobs that nothing else has. */
+  async recover(nowMs: number): Promise<void> {
+    await this.#queues.requeue(this.#sql.recover, [nowMs])
+  }
+
   /** Makes the next job of each row's key ready. Call it after the rows have left their queue. */
   async advance(rows: readonly SqlRow[], client?: DatabaseClient): Promise<void> {
     const keys = rows.filter((row) => row.ordering_key).map(keyOf)
@@ -108,7 +127,7 @@ export class OrderingKeys {
 
   #woke(rows: readonly SqlRow[]): void {
     this.#queues.requeued(rows)
-    for (const row of rows) this.onReady?.(queueHeadOf(row))
+    for (const row of rows) this.#queues.onReady?.(queueHeadOf(row))
   }
 
   async #advanceLater(key: string): Promise<void> {
@@ -121,4 +140,60 @@ export class OrderingKeys {
 
 function keyOf(row: SqlRow): string {
   return JSON.stringify([row.application, row.ordering_key])
+}
+
+/** All fragments below refer to the `application` and `ordering_key` of a row named `job`. */
+const sameApplication = 'cluster = $1 AND application = job.application'
+const sameKey = `${sameApplication} AND ordering_key = job.ordering_key`
+
+/** In each statement, `$1` is the cluster. */
+function keySql(schema: string) {
+  const messages = `${schema}.messages`
+  // With `=`, the primary key would also be in the wanted order, and a table that was analyzed while it was nearly
+  // empty would be scanned along it.
+  const fromFirst = `FROM ${messages} WHERE ${sameApplication} AND ordering_key <= job.ordering_key
+    AND (ordering_key, position) >= (job.ordering_key, 0) ORDER BY ordering_key, position LIMIT 1`
+  const first = `(SELECT position ${fromFirst})`
+  const anyRuns = (condition: string): string =>
+    `(SELECT true FROM ${messages} WHERE ${sameKey} AND ${condition} LIMIT 1) IS NOT NULL`
+  const runsElsewhere = 'running AND position <> ALL ($3::text::bigint[])'
+  const givenKeys = `(SELECT DISTINCT r->>0 AS application, r->>1 AS ordering_key
+    FROM jsonb_array_elements($2::text::jsonb) AS r) AS job`
+  const wake = `UPDATE ${messages} AS job SET due_ms = 0, parked = false`
+
+  // Also parks the key's other ready jobs, so that claims need not skip them one by one.
+  const park = `WITH blocked AS MATERIALIZED (
+      SELECT job.*, CASE WHEN NOT is_behind THEN (SELECT CASE WHEN NOT running THEN ARRAY[nullif(xmax::text, '0'),
+            CASE WHEN claimed = 'failed' THEN id || ' ' || attempts END] END
+          ${fromFirst}) END AS head
+      FROM (SELECT position, id, $2::text AS application, ordering_key, running,
+          position > min(position) OVER (PARTITION BY ordering_key) AS is_behind
+        FROM ${messages} WHERE position = ANY ((SELECT $3::text::bigint[])::bigint[]) AND (running OR parked)) AS job
+      WHERE is_behind OR NOT running OR position > ${first} OR ${anyRuns(runsElsewhere)}),
+    free AS MATERIALIZED (SELECT position FROM ${messages} WHERE position = ANY (ARRAY(SELECT position FROM blocked))
+      FOR NO KEY UPDATE SKIP LOCKED),
+    parked AS (UPDATE ${messages} SET attempts = attempts - running::int, running = false,
+        due_ms = greatest($4::bigint + ${parkedMs.min}, least(expires_ms, $4::bigint + ${parkedMs.max})),
+        parked = true, run_at_ms = coalesce(run_at_ms, accepted_ms)
+      WHERE position = ANY (ARRAY(SELECT position FROM free) || ARRAY(
+        SELECT later.position
+        FROM (SELECT application, ordering_key, min(position) AS first FROM blocked GROUP BY 1, 2) AS job, LATERAL (
+          SELECT position FROM ${messages} WHERE ${sameKey} AND position > first AND due_ms = 0 AND NOT running
+          LIMIT 10000 FOR UPDATE SKIP LOCKED) AS later)))
+    SELECT id, application, ordering_key, head[1] AS changing, head[2] AS failed,
+      CASE WHEN position NOT IN (SELECT position FROM free) THEN position END AS locked
+    FROM blocked`
+  return {
+    park,
+    advance: `${wake} WHERE parked AND position = ANY (ARRAY(SELECT ${first} FROM ${givenKeys}))
+      AND NOT ${anyRuns('running')} RETURNING ${placeColumns}`,
+    // Fails while an open transaction is deleting the first job of a key.
+    awaitFirst: `SELECT position FROM ${messages} WHERE position = ANY (ARRAY(SELECT ${first} FROM ${givenKeys}))
+      AND NOT running AND ${briefLockWait} FOR KEY SHARE`,
+    recover: `${wake} WHERE position = ANY (ARRAY(
+      SELECT position FROM ${messages} WHERE parked AND position = ANY (ARRAY(SELECT ${first}
+        FROM (SELECT DISTINCT application, ordering_key FROM ${messages} WHERE cluster = $1 AND ${isParked}) AS job
+        WHERE NOT ${anyRuns('running')}))
+      FOR NO KEY UPDATE SKIP LOCKED)) RETURNING ${placeColumns}`,
+  }
 }

@@ -79,13 +79,11 @@ const checks = new WeakMap<Pool, Promise<readonly SqlRow[] | null>>()
 
 /** Resolves with null if the server cannot be asked for now, and with no rows if it never can. */
 function slowStatementsOf(pool: Pool): Promise<readonly SqlRow[] | null> {
-  const check =
-    checks.get(pool) ??
+  return checks.getOrInsertComputed(pool, () =>
     withoutTracing(() => askOnNewConnection(pool))
       .catch((error: unknown) => (postgresError(error).class === 'permanent' ? [] : null))
-      .finally(() => checks.delete(pool))
-  checks.set(pool, check)
-  return check
+      .finally(() => checks.delete(pool)),
+  )
 }
 
 async function askOnNewConnection(pool: Pool): Promise<readonly SqlRow[]> {

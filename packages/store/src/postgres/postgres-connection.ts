@@ -9,6 +9,7 @@ import { PoolAccess } from './pool-access.ts'
 import {
   lockTimeoutState,
   postgresError,
+  readOnlyState,
   rethrowIdempotent,
   sqlStateOf,
   storeFailed,
@@ -30,7 +31,6 @@ const conflictDelayMs = 5
 
 /** How long a rejected write is reported. */
 const readOnlyReportMs = 5_000
-const readOnlyState = '25006'
 
 export interface RunOptions {
   /** The caller's transaction. */

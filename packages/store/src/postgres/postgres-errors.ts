@@ -228,3 +228,4 @@ function all(kind: ErrorClass, codes: readonly string[]): [string, ErrorClass][]
 
 /** The SQLSTATE of a statement that has waited too long for another transaction's lock. */
 export const lockTimeoutState = '55P03'
+export const readOnlyState = '25006'

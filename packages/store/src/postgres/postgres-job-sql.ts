@@ -11,44 +11,15 @@ import {
   rescheduling,
   type SqlSettings,
 } from './postgres-sql.ts'
-import { recordCancelledRuns, recordRuns, runRecordId, scheduleRunSql } from './schedule-run-sql.ts'
+import {
+  recordCancelledRuns,
+  recordRuns,
+  runRecordId,
+  type scheduleRunSql,
+} from './schedule-run-sql.ts'
 import { whileOpen } from './transaction-sql.ts'
 
-export type JobSql = Readonly<
-  Record<
-    | 'read'
-    | 'readAll'
-    | 'snapshot'
-    | 'ended'
-    | 'keep'
-    | 'overwrite'
-    | 'fill'
-    | 'prune'
-    | 'appendUnique'
-    | 'find'
-    | 'withPayloads'
-    | 'cancel'
-    | 'reschedule'
-    | 'beginStep'
-    | 'beginSteps'
-    | 'finishedSteps'
-    | 'begunSteps'
-    | 'steps'
-    | 'pauses'
-    | 'resume'
-    | 'setSchedule'
-    | 'retimeSchedule'
-    | 'pauseSchedule'
-    | 'resumeSchedule'
-    | 'rewriteSchedule'
-    | 'removeSchedule'
-    | 'schedules'
-    | 'claimSchedules'
-    | keyof ReturnType<typeof scheduleRunSql>
-    | 'fire',
-    string
-  >
->
+export type JobSql = Readonly<ReturnType<typeof jobSql> & ReturnType<typeof scheduleRunSql>>
 
 /** The records of an unfinished job are examined again after this time. */
 const renewalMs = 3_600_000
@@ -56,7 +27,7 @@ const renewalMs = 3_600_000
 const deadRenewalMaxMs = 7 * 86_400_000
 
 /** A batch is a JSON array. Message ids are unique across clusters, so records need no cluster column. */
-export function jobSql(settings: SqlSettings): JobSql {
+export function jobSql(settings: SqlSettings) {
   const { schema, clusterSql } = settings
   const [messages, records] = [`${schema}.messages`, `${schema}.job_records`]
   const schedules = `${schema}.schedules`
@@ -215,7 +186,6 @@ export function jobSql(settings: SqlSettings): JobSql {
       runs AS (${recordRuns(schema, 'r->20', '(r->18)::bigint')}),
       added AS (${insertRows(settings)} FROM due)
       SELECT count(*) AS count FROM due`,
-    ...scheduleRunSql(settings),
   }
 }
 

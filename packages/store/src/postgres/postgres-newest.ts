@@ -43,23 +43,14 @@ export function postgresNewest(
       }),
     deadLetters: async ({ application = null, hint }, { before, limit }) => {
       const order = 'ORDER BY died_ms DESC, position DESC'
+      const wanted = [cluster, Number(application === null), application]
       const rows = await connection.run(
         `SELECT ${deadLetterColumns} FROM ${schema}.dead_letters WHERE position = ANY (ARRAY(
           SELECT position FROM ${schema}.dead_letters, ${inIndexOrder}
           WHERE ${unplanned(own)} AND ($2::int = 1 OR ${deadOfApplication('$3')})
             AND (died_ms, position) < ((SELECT $4::bigint), (SELECT $5::bigint)) AND ${postgresHint('died_ms')} ${order} LIMIT $6::int))
         ${order}`,
-        [
-          ...[
-            cluster,
-            Number(application === null),
-            application,
-            before.diedMs,
-            before.position,
-            limit,
-          ],
-          ...postgresHintValues(hint),
-        ],
+        [...wanted, before.diedMs, before.position, limit, ...postgresHintValues(hint)],
       )
       return rows.map(deadLetterOf)
     },

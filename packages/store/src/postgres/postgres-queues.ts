@@ -5,12 +5,12 @@ import type {
   JobQueues,
   MessageStore,
   MessageToStore,
-  QueueName,
   Settlement,
   SharedQueues,
   StoredJob,
   StoredMessage,
 } from '@nodosum/kernel'
+import { isNodosumError, type Placement } from '@nodosum/kernel'
 import { asciiJson } from '@nodosum/kernel/internal'
 import { postgresHintValues } from '../list-hint.ts'
 import {
@@ -24,16 +24,11 @@ import {
 } from '../message-rows.ts'
 import { listScope } from '../record-rows.ts'
 import { claimSql, insertClaimedSql } from './claim-sql.ts'
-import { DeadCounts } from './dead-counts.ts'
 import { GroupLimits } from './group-limits.ts'
-import { groupSql } from './group-sql.ts'
-import { alikeValues, insertAlikeSql } from './insert-alike.ts'
-import { insertClaimed } from './insert-claimed.ts'
-import { type KeySql, keySql } from './key-sql.ts'
+import { alikeValues, insertAlikeSql, insertValues } from './insert-values.ts'
 import { type LateClaim, LateClaims } from './late-claims.ts'
 import { LockAwareBatcher, retryWhileLocked } from './lock-aware-batcher.ts'
-import { OrderingKeys } from './ordering-keys.ts'
-import { type PollSql, pollSql } from './poll-sql.ts'
+import { type KeyedQueues, OrderingKeys } from './ordering-keys.ts'
 import type { PostgresAcks } from './postgres-acks.ts'
 import {
   type PostgresConnection,
@@ -61,6 +56,10 @@ const updateRows = 2_000
 /** Bounds the statements of one claim that keeps finding jobs whose key or group is busy. */
 const claimRoundsMax = 8
 
+/** Fewer dead letters are cheap to count, and a count shows another node's changes sooner than the statistics do. */
+export const deadCountedAlways = 1_000
+
+type Claim = NonNullable<ReturnType<NonNullable<MessageToStore['claimOffer']>['take']>>
 type Wanted = Parameters<MessageStore['due']>[0]
 
 export interface Retry {
@@ -74,6 +73,7 @@ interface PostgresQueuesDependencies extends SqlSettings {
   readonly acks: PostgresAcks
   readonly vacuum: PostgresVacuum
   readonly watch: SchemaWatch
+  /** The last count, plus this node's own changes. */
   knownDead(): number
   counted(counts: readonly JobCounts[], bytes: number): void
 }
@@ -82,16 +82,14 @@ interface PostgresQueuesDependencies extends SqlSettings {
 export class PostgresQueues implements JobQueues, SharedQueues {
   scannedBytes = 0
   onReplaced: ((job: StoredJob) => Promise<void>) | undefined
+  onReady: KeyedQueues['onReady']
   readonly keys: OrderingKeys
   readonly groups: GroupLimits
   readonly #store: PostgresQueuesDependencies
   readonly #cursor: QueueCursor
   /** By application. Empty unless the node has `join.alone`. */
   readonly #limits = new Map<string, RunningLimit>()
-  readonly #sql: QueueSql &
-    PollSql &
-    KeySql &
-    Readonly<Record<'claim' | 'insertClaimed' | 'insertAlike', string>>
+  readonly #sql: QueueSql & Readonly<Record<'claim' | 'insertClaimed' | 'insertAlike', string>>
   /** It has no timeout of its own, because `LateClaims` retries. */
   readonly #unclaims = new LockAwareBatcher(
     (claims: readonly LateClaim[]) =>
@@ -104,10 +102,7 @@ export class PostgresQueues implements JobQueues, SharedQueues {
   readonly #lateClaims = new LateClaims((claims) =>
     Promise.all(claims.map((claim) => this.#unclaims.add(claim))),
   )
-  readonly #deadCounts = new DeadCounts({
-    run: (name, values) => this.#run(name, values),
-    knownDead: () => this.#store.knownDead(),
-  })
+  #lastDead: { readonly version: unknown; readonly rows: readonly SqlRow[] } | null = null
   readonly #skipped = new SkippedJobs((name, values) =>
     this.#run(name, values).catch(() => undefined),
   )
@@ -116,28 +111,21 @@ export class PostgresQueues implements JobQueues, SharedQueues {
     this.#store = store
     this.#sql = {
       ...queueSql(store),
-      ...pollSql(store.schema),
-      ...keySql(store.schema),
       claim: claimSql(store.schema),
       insertClaimed: insertClaimedSql(store),
       insertAlike: insertAlikeSql(store),
     }
-    this.keys = new OrderingKeys(this.#sql, this)
-    this.groups = new GroupLimits({
-      sql: groupSql(store.schema),
-      run: (...statement) => this.run(...statement),
-      requeue: (...statement) => this.requeue(...statement),
-      onReady: (job) => this.keys.onReady?.(job),
-    })
-    this.#cursor = new QueueCursor(async (name, values) => {
-      const rows = await this.run(this.#sql[name], values, { isPrepared: true })
+    this.keys = new OrderingKeys(store.schema, this)
+    this.groups = new GroupLimits(store.schema, this)
+    this.#cursor = new QueueCursor(store.schema, async (text, values) => {
+      const rows = await this.run(text, values, { isPrepared: true })
       store.connection.planGeneration = rows[0]?.plans as string
       return rows
     })
   }
 
-  watchKeys(onReady: OrderingKeys['onReady']): void {
-    this.keys.onReady = onReady
+  watchKeys(onReady: KeyedQueues['onReady']): void {
+    this.onReady = onReady
   }
 
   limitRunning(application: string, max: number): void {
@@ -153,15 +141,7 @@ export class PostgresQueues implements JobQueues, SharedQueues {
     const only = messages.length === 1 ? messages[0] : undefined
     // Only a claim checks a limit.
     const claim = only && !this.#limits.has(only.application) ? only.claimOffer?.take() : null
-    if (claim) {
-      const inserted = insertClaimed(messages[0] as MessageToStore, claim, {
-        cursor: this.#cursor,
-        lateClaims: this.#lateClaims,
-        run: (values, onLate) =>
-          this.run(this.#sql.insertClaimed, values, { ...options, onLate, isPrepared: true }),
-      })
-      return [await inserted]
-    }
+    if (only && claim) return [await this.#insertClaimed(only, claim, options)]
     const isInTransaction = options.client !== undefined
     const alike = isInTransaction ? null : alikeValues(messages)
     const values = [cluster, ...(alike ?? [...insertValues(messages), Number(isInTransaction)])]
@@ -174,6 +154,32 @@ export class PostgresQueues implements JobQueues, SharedQueues {
     const positions = String(row?.positions).split(',').map(Number)
     this.#cursor.saw(positions.at(-1) as number)
     return positions
+  }
+
+  /** Inserts a job whose sender has a slot for it, and resolves with its position. */
+  async #insertClaimed(
+    message: MessageToStore,
+    claim: Claim,
+    options: RunOptions,
+  ): Promise<number> {
+    const { nowMs, untilMs, worker } = claim
+    const { id, application, envelope, payload, acceptedMs, expiresMs } = message
+    const { route, priority } = message.placement as Placement
+    const scans = JSON.stringify(this.#cursor.scans({ application, route }, priority))
+    const job = [id, envelope, payload, Math.round(acceptedMs), Math.round(expiresMs), priority]
+    const claimed = `1 ${nowMs} ${worker}`
+    // The sender has been told of a failure and does not run the job, which would otherwise count as crashed.
+    const unclaim = (): void =>
+      this.#lateClaims.undo([{ id, attempts: 1, untilMs, route, claimed }])
+    const values = [application, route, scans, ...job, untilMs, claimed]
+    const terms = { ...options, onLate: unclaim, isPrepared: true }
+    const [row] = await this.run(this.#sql.insertClaimed, values, terms).catch((error: unknown) => {
+      if (isNodosumError(error) && error.class === 'ambiguous') unclaim()
+      throw error
+    })
+    if (Number(row?.attempts) === 1) message.claimOffer?.confirm()
+    this.#cursor.saw(Number(row?.position), priority)
+    return Number(row?.position)
   }
 
   /** A job that can start at once is inserted as claimed. */
@@ -269,17 +275,15 @@ export class PostgresQueues implements JobQueues, SharedQueues {
     this.#cursor.requeued(rows)
   }
 
-  async claim(queue: QueueName, wanted: Wanted): Promise<readonly StoredMessage[]> {
+  async claim(wanted: Wanted): Promise<readonly StoredMessage[]> {
+    const { queue } = wanted
     const running = wanted.isAttempt === false ? undefined : this.#limits.get(queue.application)
     if (running !== undefined && (await running.isTaken(wanted.nowMs))) return []
     const claimed: StoredMessage[] = []
     let { limit, bytesMax } = wanted
     for (let round = 0; round < claimRoundsMax; round++) {
-      const { jobs, parked, lastBlocked } = await this.#claim(queue, {
-        ...wanted,
-        limit,
-        bytesMax,
-      }).catch((error: unknown) => {
+      const rest = { ...wanted, limit, bytesMax }
+      const { jobs, parked, lastBlocked } = await this.#claim(rest).catch((error: unknown) => {
         // The jobs of earlier rounds must still run. The next claim reports a lasting fault.
         if (claimed.length === 0) throw error
         return { jobs: [], parked: 0, lastBlocked: undefined }
@@ -289,27 +293,18 @@ export class PostgresQueues implements JobQueues, SharedQueues {
       for (const { payload } of jobs) bytesMax -= payload.length
       if (parked === 0 || (claimed.length > 0 && (parked < limit || bytesMax <= 0))) break
       // The caller takes a short claim for an empty queue, and other groups would wait for the next poll.
-      if (round === claimRoundsMax - 1 && lastBlocked) this.keys.onReady?.(lastBlocked)
+      if (round === claimRoundsMax - 1 && lastBlocked) this.onReady?.(lastBlocked)
     }
     return claimed
   }
 
-  async #claim(
-    queue: QueueName,
-    {
-      nowMs,
-      untilMs,
-      limit,
-      bytesMax,
-      isAttempt = true,
-      worker = '',
-      priorityMin = lowestPriority,
-    }: Wanted,
-  ): Promise<{
+  async #claim(wanted: Wanted): Promise<{
     jobs: StoredMessage[]
     parked: number
     lastBlocked: ReturnType<typeof queueHeadOf> | undefined
   }> {
+    const { queue, nowMs, untilMs, limit, bytesMax } = wanted
+    const { isAttempt = true, worker = '', priorityMin = lowestPriority } = wanted
     const { connection, acks } = this.#store
     const { application, route } = queue
     const claimant = ` ${nowMs} ${worker}`
@@ -416,7 +411,7 @@ export class PostgresQueues implements JobQueues, SharedQueues {
   }
 
   async recoverKeys(nowMs: number): Promise<void> {
-    await this.requeue(this.#sql.recover, [nowMs])
+    await this.keys.recover(nowMs)
     await this.groups.recover()
   }
 
@@ -433,7 +428,7 @@ export class PostgresQueues implements JobQueues, SharedQueues {
     isDormant?: (route: string, application: string) => boolean,
   ): Promise<readonly JobCounts[]> {
     // Only the background count passes `isDormant`. A caller who asks gets a fresh count.
-    const rows = await (isDormant ? this.#deadCounts.count(nowMs) : this.#run('count', [nowMs]))
+    const rows = await (isDormant ? this.#countAgain(nowMs) : this.#run('count', [nowMs]))
     const counts = countsOf(
       rows.filter(({ state }) => state !== 'bytes'),
       isDormant,
@@ -442,6 +437,21 @@ export class PostgresQueues implements JobQueues, SharedQueues {
       rows.find(({ state }) => state === 'bytes') ?? {}
     this.adoptCount(counts, Number(totalBytes), Number(heapBytes ?? 0))
     return isDormant ? withHolds(counts, rows) : counts
+  }
+
+  /** The background count, which scans many dead letters again only after they have changed. */
+  async #countAgain(nowMs: number): Promise<readonly SqlRow[]> {
+    const [store, last] = [this.#store, this.#lastDead]
+    if (store.knownDead() < deadCountedAlways) return await this.#run('count', [nowMs])
+    // Read before the scan, so that a change during it causes another.
+    const version = (await this.#run('deadVersion', []))[0]?.version ?? null
+    const total = last?.rows.reduce((sum, { count }) => sum + Number(count), 0)
+    if (last !== null && last.version === version && total === store.knownDead())
+      return [...(await this.#run('countPending', [nowMs])), ...last.rows]
+    const rows = await this.#run('count', [nowMs])
+    const dead = rows.filter(({ state }) => state === 'dead')
+    this.#lastDead = version === null ? null : { version, rows: dead }
+    return rows
   }
 
   /** One statement, so that both counts are of the same moment. */
@@ -539,38 +549,4 @@ export class PostgresQueues implements JobQueues, SharedQueues {
     const waitMs = name === 'renew' ? patientWaitFactor * connection.timeoutMs : undefined
     return this.run(this.#sql[name], values, { waitMs })
   }
-}
-
-/** Returns the payloads and the rows for `insertRows`. @param terms further values for each row, from index 15 */
-export function insertValues(
-  messages: readonly MessageToStore[],
-  terms: readonly (readonly unknown[])[] = [],
-): [Buffer, string] {
-  let start = 1
-  const rows = messages.map((message, index) => {
-    const { id, application, envelope, payload, attempts, placement, failures = [] } = message
-    const { route = 'unrouted', priority = 0, isRunning = false, orderingKey } = placement ?? {}
-    start += payload.length
-    return [
-      id,
-      application,
-      envelope,
-      start - payload.length,
-      payload.length,
-      Math.round(message.acceptedMs),
-      Math.round(message.expiresMs),
-      Math.round(message.dueMs),
-      attempts,
-      failures.length === 0 ? '[]' : asciiJson(JSON.stringify(failures)),
-      route,
-      priority,
-      isRunning,
-      runAtOf(message),
-      orderingKey === undefined ? null : keyColumn(orderingKey),
-      ...(terms[index] ?? []),
-      placement?.groupLimit?.key,
-      placement?.groupLimit?.max,
-    ]
-  })
-  return [Buffer.concat(messages.map(({ payload }) => payload)), JSON.stringify(rows)]
 }

@@ -5,7 +5,7 @@ import { WriteBatcher } from '../write-batcher.ts'
 import { LockAwareBatcher } from './lock-aware-batcher.ts'
 import { type PostgresConnection, patientWaitFactor } from './postgres-connection.ts'
 import type { JobSql } from './postgres-job-sql.ts'
-import type { PostgresKeptLists } from './postgres-kept-lists.ts'
+import { PostgresKeptLists } from './postgres-kept-lists.ts'
 import { withOptionalRows } from './sql-client.ts'
 
 const pruneBatchSize = 5_000
@@ -14,30 +14,21 @@ type Write = 'keep' | 'overwrite' | 'fill'
 
 /** The table `job_records`. Calls outside a transaction are batched. */
 export class PostgresRecords implements JobRecords {
+  readonly cluster: string
   readonly lists: PostgresKeptLists
   readonly #connection: PostgresConnection
   readonly #sql: JobSql
-  readonly #cluster: string
   readonly #reads = new WriteBatcher((ids: readonly string[]) => this.#read(ids))
   readonly #writes: Readonly<Record<Write, LockAwareBatcher<JobRecord, string>>>
 
-  constructor(
-    connection: PostgresConnection,
-    sql: JobSql,
-    cluster: string,
-    lists: PostgresKeptLists,
-  ) {
-    this.lists = lists
+  constructor(connection: PostgresConnection, sql: JobSql, schema: string, cluster: string) {
+    this.lists = new PostgresKeptLists(connection, schema, cluster)
     this.#connection = connection
     this.#sql = sql
-    this.#cluster = cluster
+    this.cluster = cluster
     const batcher = (statement: Write): LockAwareBatcher<JobRecord, string> =>
       new LockAwareBatcher((all) => this.#write(all, statement), connection.timeoutMs)
     this.#writes = { keep: batcher('keep'), overwrite: batcher('overwrite'), fill: batcher('fill') }
-  }
-
-  get cluster(): string {
-    return this.#cluster
   }
 
   async readAll(id: string, nowMs: number): Promise<JobRecord[]> {
@@ -71,7 +62,7 @@ export class PostgresRecords implements JobRecords {
   }
 
   async #read(ids: readonly string[], client?: DatabaseClient): Promise<JobRecord[][]> {
-    const values = [JSON.stringify(ids), `latest ${this.#cluster}`]
+    const values = [JSON.stringify(ids), `latest ${this.cluster}`]
     const rows = await this.#connection.run(this.#sql.read, values, { client })
     const found = Map.groupBy(rows.map(recordOf), ({ id }) => id)
     return ids.map((id) => found.get(id) ?? [])

@@ -17,12 +17,12 @@ import { recordRows } from '../record-rows.ts'
 import { WriteBatcher } from '../write-batcher.ts'
 import { BoundTransaction } from './bound-transaction.ts'
 import type { ClusterRecord } from './cluster-record.ts'
+import { insertValues } from './insert-values.ts'
 import { LockAwareBatcher } from './lock-aware-batcher.ts'
 import type { PostgresConnection } from './postgres-connection.ts'
 import type { JobSql } from './postgres-job-sql.ts'
-import { insertValues, type PostgresQueues } from './postgres-queues.ts'
+import type { PostgresQueues } from './postgres-queues.ts'
 import type { PostgresRecords } from './postgres-records.ts'
-import { PostgresSteps } from './postgres-steps.ts'
 import { checkClient } from './sql-client.ts'
 import type { SqlRow } from './sql-statement.ts'
 
@@ -32,6 +32,10 @@ import type { SqlRow } from './sql-statement.ts'
  */
 const firePausesMs = [10, 40, 160]
 
+const stepsPage = { rows: 1_000, bytes: 1_048_576 }
+
+type Step = Omit<JobRecord, 'value'>
+type KnownStep = Awaited<ReturnType<SharedJobs['resumeStep']>>
 type Appended = Awaited<ReturnType<SharedJobs['appendUnique']>>
 
 interface Insert extends UniqueKey {
@@ -66,7 +70,7 @@ export class PostgresSharedJobs implements SharedJobs {
   readonly #snapshots = new WriteBatcher((all: readonly Lookup[]) => this.#snapshot(all))
   readonly #ends = new WriteBatcher((all: readonly RunEnd[]) => this.#endRuns(all))
   readonly #inserts: LockAwareBatcher<Insert, Appended>
-  readonly #steps: PostgresSteps
+  readonly #begins: LockAwareBatcher<Step, KnownStep>
   #isWaiting = false
   readonly #insertIn = (all: readonly Insert[], client: DatabaseClient): Promise<Appended[]> =>
     this.#insert(all, true, client)
@@ -79,11 +83,9 @@ export class PostgresSharedJobs implements SharedJobs {
     this.queues = store.queues
     this.transactions = store.transactions
     this.#store = store
-    this.#steps = new PostgresSteps((...call) => this.#run(...call), store.connection.timeoutMs)
-    this.#inserts = new LockAwareBatcher(
-      (all) => this.#insert(all, false),
-      store.connection.timeoutMs,
-    )
+    const { timeoutMs } = store.connection
+    this.#begins = new LockAwareBatcher((steps) => this.#beginSteps(steps), timeoutMs)
+    this.#inserts = new LockAwareBatcher((all) => this.#insert(all, false), timeoutMs)
   }
 
   appendUnique(
@@ -169,14 +171,16 @@ export class PostgresSharedJobs implements SharedJobs {
     return (await this.resumeStep(...step))?.value ?? null
   }
 
-  resumeStep(
-    ...[step, transaction]: Parameters<SharedJobs['beginStep']>
-  ): ReturnType<SharedJobs['resumeStep']> {
-    return this.#steps.resume(step, transaction)
+  async resumeStep(step: Step, transaction?: DatabaseClient): Promise<KnownStep> {
+    if (transaction === undefined) return await this.#begins.add(step)
+    const [row] = await this.#run('beginStep', [step.id, step.name, step.expiresMs], transaction)
+    return knownStepOf(row)
   }
 
-  finishedSteps(id: string, offset: number): ReturnType<SharedJobs['finishedSteps']> {
-    return this.#steps.finished(id, offset)
+  async finishedSteps(id: string, offset: number): ReturnType<SharedJobs['finishedSteps']> {
+    const rows = await this.#run('finishedSteps', [id, offset, stepsPage.rows, stepsPage.bytes])
+    const end = offset + rows.length
+    return { steps: rows.map(recordOf), next: end < Number(rows[0]?.total ?? 0) ? end : null }
   }
 
   finishStep(step: JobRecord, transaction?: DatabaseClient): Promise<string> {
@@ -259,11 +263,8 @@ export class PostgresSharedJobs implements SharedJobs {
   }
 
   async startRun(key: string, job: MessageToStore): Promise<boolean> {
-    const { cluster, storable } = this.#store
-    return (
-      (await this.#storePayload('startRun', [cluster, ...insertValues([storable(job)]), key]))
-        .length > 0
-    )
+    const values = [this.#store.cluster, ...insertValues([this.#store.storable(job)]), key]
+    return (await this.#storePayload('startRun', values)).length > 0
   }
 
   endRun(end: RunEnd): Promise<void> {
@@ -273,6 +274,16 @@ export class PostgresSharedJobs implements SharedJobs {
   async lastRuns(keys: readonly string[], nowMs: number): Promise<Map<string, StoredRun>> {
     const rows = await this.#run('lastRuns', [this.#store.cluster, nowMs, JSON.stringify(keys)])
     return new Map(rows.map(({ key, run }) => [key as string, JSON.parse(run as string)]))
+  }
+
+  async #beginSteps(steps: readonly Step[]): Promise<KnownStep[]> {
+    // One statement cannot update a row twice.
+    const unique = new Map(
+      steps.map((step) => [stepKeyOf(step), [step.id, step.name, step.expiresMs]]),
+    )
+    const rows = await this.#run('beginSteps', [JSON.stringify([...unique.values()])])
+    const found = new Map(rows.map((row) => [stepKeyOf(row), row]))
+    return steps.map((step) => knownStepOf(found.get(stepKeyOf(step))))
   }
 
   async #endRuns(ends: readonly RunEnd[]): Promise<undefined[]> {
@@ -365,4 +376,13 @@ function snapshotOf(row: SqlRow): JobSnapshot {
     )
   if (row.id == null) return { job: undefined, records }
   return { job: row.died_ms == null ? jobOf(row) : deadLetterOf(row), records }
+}
+
+function stepKeyOf({ id, name }: Step | SqlRow): string {
+  return `${id as string} ${name as string}`
+}
+
+function knownStepOf(row: SqlRow | undefined): KnownStep {
+  if (row === undefined) return null
+  return { value: row.value as string, failed: (row.failed ?? '') as string }
 }

@@ -12,7 +12,6 @@ import { type CallOptions, callDuration, checkCallOptions } from '@nodosum/kerne
 import { BoundTransaction } from './bound-transaction.ts'
 import { adaptToClient } from './client-probe.ts'
 import { ClusterRecord, type Role, readAsClient, recordMove } from './cluster-record.ts'
-import { deadCountedAlways } from './dead-counts.ts'
 import { finishMigrations } from './late-migrations.ts'
 import { PostgresConnection } from './postgres-connection.ts'
 import { rethrowIdempotent } from './postgres-errors.ts'
@@ -171,8 +170,7 @@ export function postgresStore(
         sharedId: storeId.sharedId,
         watch,
       })
-      // A start must not wait for a scan of all dead letters. The node counts the rest in the background.
-      if (scope.skipsCount !== true) await store.count(deadCountedAlways)
+      if (scope.skipsCount !== true) await store.count()
       return store
     } catch (error) {
       connection.abandon()

@@ -26,14 +26,14 @@ import { PostgresAcks } from './postgres-acks.ts'
 import { isBadData, type PostgresConnection, patientWaitFactor } from './postgres-connection.ts'
 import { PostgresGroupRows } from './postgres-group-rows.ts'
 import { jobSql } from './postgres-job-sql.ts'
-import { PostgresKeptLists } from './postgres-kept-lists.ts'
 import { postgresNewest } from './postgres-newest.ts'
-import { PostgresQueues, type Retry } from './postgres-queues.ts'
+import { deadCountedAlways, PostgresQueues, type Retry } from './postgres-queues.ts'
 import { PostgresRecords } from './postgres-records.ts'
 import { PostgresSharedJobs } from './postgres-shared-jobs.ts'
 import { keyColumn, type SqlSettings, type StoreSql, storeSql } from './postgres-sql.ts'
 import { PostgresVacuum } from './postgres-vacuum.ts'
 import { RowBatcher } from './row-batcher.ts'
+import { scheduleRunSql } from './schedule-run-sql.ts'
 import type { SchemaWatch } from './schema-watch.ts'
 import { checkClient, withOptionalRows } from './sql-client.ts'
 import type { SqlRow } from './sql-statement.ts'
@@ -72,11 +72,8 @@ export class PostgresStore implements MessageStore, StoreTransactions {
   readonly records: PostgresRecords
   readonly shared: PostgresSharedJobs
   readonly #connection: PostgresConnection
+  readonly #settings: StoreSettings
   readonly #sql: StoreSql
-  readonly #handledKeptMs: number
-  readonly #watch: SchemaWatch
-  readonly #isUtf8: boolean
-  readonly #record: ClusterRecord
   readonly #groupRows: PostgresGroupRows
   readonly #acks: PostgresAcks
   readonly #inserts: WriteBatcher<Insert, number | number[]>
@@ -90,12 +87,9 @@ export class PostgresStore implements MessageStore, StoreTransactions {
   #insertFailedMs = 0
 
   constructor(connection: PostgresConnection, settings: StoreSettings) {
-    const { schema, cluster, handledKeptMs, jobLeaseMs, watch, isUtf8, record } = settings
+    const { schema, cluster, jobLeaseMs, record } = settings
     this.#connection = connection
-    this.#handledKeptMs = handledKeptMs
-    this.#watch = watch
-    this.#isUtf8 = isUtf8
-    this.#record = record
+    this.#settings = settings
     this.#sql = storeSql(schema, cluster)
     this.#groupRows = new PostgresGroupRows(connection, settings)
     this.#acks = new PostgresAcks(async (values) => {
@@ -130,9 +124,8 @@ export class PostgresStore implements MessageStore, StoreTransactions {
     this.#inserts = new WriteBatcher((inserts) => this.#insert(inserts), isBadData)
     this.#retries = new LockAwareBatcher((retries) => queues.retry(retries), connection.timeoutMs)
     this.#rewrites = new RowBatcher((values) => queues.rewrite(values), timeoutMs)
-    const sql = jobSql(settings)
-    const lists = new PostgresKeptLists(connection, schema, cluster)
-    this.records = new PostgresRecords(connection, sql, cluster, lists)
+    const sql = { ...jobSql(settings), ...scheduleRunSql(settings) }
+    this.records = new PostgresRecords(connection, sql, schema, cluster)
     this.shared = new PostgresSharedJobs({
       id: settings.sharedId,
       leaseMs: jobLeaseMs,
@@ -151,7 +144,8 @@ export class PostgresStore implements MessageStore, StoreTransactions {
   get figures(): StoreStats {
     // Between two counts, a node can remove more messages than it knew of.
     const [pending, dead] = [Math.max(0, this.#stats.pending), Math.max(0, this.#stats.dead)]
-    const problem = this.#connection.problem ?? this.#watch.problem ?? this.#record.problem
+    const { watch, record } = this.#settings
+    const problem = this.#connection.problem ?? watch.problem ?? record.problem
     return { pending, dead, bytes: this.#stats.bytes, bytesMax: Number.MAX_SAFE_INTEGER, problem }
   }
 
@@ -176,7 +170,7 @@ export class PostgresStore implements MessageStore, StoreTransactions {
   }
 
   #write(item: Item, bytes: number, transaction?: DatabaseClient): Promise<number | number[]> {
-    return this.#record.storing(transaction, () => {
+    return this.#settings.record.storing(transaction, () => {
       if (transaction instanceof BoundTransaction)
         return transaction.batch(this.#insertIn, item, bytes)
       return this.#limited(() =>
@@ -199,7 +193,8 @@ export class PostgresStore implements MessageStore, StoreTransactions {
 
   #storable(message: MessageToStore): MessageToStore {
     const copy = { ...message, payload: Buffer.from(message.payload) }
-    if (!this.#isUtf8 && copy.envelope.startsWith('{')) copy.envelope = asciiJson(copy.envelope)
+    if (!this.#settings.isUtf8 && copy.envelope.startsWith('{'))
+      copy.envelope = asciiJson(copy.envelope)
     return copy
   }
 
@@ -235,7 +230,7 @@ export class PostgresStore implements MessageStore, StoreTransactions {
   }
 
   due(wanted: Parameters<MessageStore['due']>[0]): Promise<readonly StoredMessage[]> {
-    return this.queues.claim(wanted.queue, wanted)
+    return this.queues.claim(wanted)
   }
 
   claimForHandoff(): Promise<never> {
@@ -405,7 +400,7 @@ export class PostgresStore implements MessageStore, StoreTransactions {
 
   /** Goes by `handledKeptMs`, because the records of transactions outlast the window of idempotency keys. */
   async forgetKeys(): Promise<void> {
-    const beforeMs = Date.now() - this.#handledKeptMs
+    const beforeMs = Date.now() - this.#settings.handledKeptMs
     const statements = [
       ['forget', [beforeMs, pruneBatchSize, Date.now()]],
       ['forgetKeys', [beforeMs, pruneBatchSize]],
@@ -417,9 +412,9 @@ export class PostgresStore implements MessageStore, StoreTransactions {
     }
   }
 
-  /** @param deadMax counts at most this many dead letters */
-  async count(deadMax: number | null = null): Promise<void> {
-    const [row = {}] = await this.#run('count', [deadMax])
+  /** A start must not wait for a scan of all dead letters. The node counts the rest in the background. */
+  async count(): Promise<void> {
+    const [row = {}] = await this.#run('count', [deadCountedAlways])
     const { pending, dead, bytes } = row
     this.#stats = { pending: Number(pending), dead: Number(dead), bytes: Number(bytes) }
   }

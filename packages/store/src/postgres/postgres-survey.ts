@@ -2,7 +2,7 @@
 import type { DatabaseClient } from '@nodosum/kernel'
 import { hasJobTablesSql } from './name-conflicts.ts'
 import { PostgresConnection } from './postgres-connection.ts'
-import { schedulePrefix } from './postgres-lock-sql.ts'
+import { schedulePrefix } from './postgres-locks.ts'
 import { tables } from './postgres-schema.ts'
 
 const timeoutMs = 15_000

@@ -1,5 +1,5 @@
 /** Lets the server cache the plans of the statements that every job needs (benchmark `postgres-jobs`). */
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { sqlStateOf } from './postgres-errors.ts'
 
 /** Has a few entries per schema. */
@@ -7,10 +7,7 @@ const names = new Map<string, string>()
 
 /** The name depends only on the text, because a pooler may run the statement that another process has given it. */
 export function statementName(text: string): string {
-  const name =
-    names.get(text) ?? `nodosum_${createHash('sha256').update(text).digest('hex').slice(0, 32)}`
-  names.set(text, name)
-  return name
+  return names.getOrInsertComputed(text, () => `nodosum_${hash('sha256', text).slice(0, 32)}`)
 }
 
 /** Whether a pooler, a DISCARD, a migration or a wrapper has made a prepared statement fail before it ran. */

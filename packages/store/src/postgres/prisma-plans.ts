@@ -1,6 +1,5 @@
 /** Runs statements on Prisma 8, which takes plans instead of SQL, and decodes only the columns that a plan declares. */
-import type { SqlRow } from './sql-statement.ts'
-import { type Statement, statementOf } from './sql-statement.ts'
+import { type SqlRow, type Statement, statementOf } from './sql-statement.ts'
 import { decodeRows, returningText } from './text-mode.ts'
 
 interface RawSql {
@@ -31,15 +30,11 @@ export async function runPlan(
   const { raw } = client
   // Prisma infers no codec for null.
   const bound = values.map((value) => value ?? raw.sql`NULL`.returns(textCodec))
-  const rowForm = rowFormOf(statement)
+  const rowForm = rowForms.getOrInsertComputed(statement, rowFormOf)
   if (rowForm === null) {
     // With the option `cursor`, `query` would open a transaction, in which VACUUM cannot run.
-    await client.execute(
-      raw
-        .sql(statement.strings, ...bound)
-        .affectedCount()
-        .build(),
-    )
+    const command = raw.sql(statement.strings, ...bound).affectedCount()
+    await client.execute(command.build())
     return []
   }
   const query = raw.sql(rowForm.strings, ...bound).returnsRow({ encoded: textCodec })
@@ -47,13 +42,8 @@ export async function runPlan(
 }
 
 function rowFormOf(statement: Statement): Statement | null {
-  let form = rowForms.get(statement)
-  if (form === undefined) {
-    const text = statement.text.trimStart()
-    const isQuery = /^(WITH|SELECT|INSERT|UPDATE|DELETE)\b/.test(text)
-    const returning = isQuery ? returningText(text, 'planned') : null
-    form = returning === null ? null : statementOf(returning)
-    rowForms.set(statement, form)
-  }
-  return form
+  const text = statement.text.trimStart()
+  const isQuery = /^(WITH|SELECT|INSERT|UPDATE|DELETE)\b/.test(text)
+  const returning = isQuery ? returningText(text, 'planned') : null
+  return returning === null ? null : statementOf(returning)
 }

@@ -15,18 +15,15 @@ const statements = new Map<string, Statement>()
 
 /** Parses SQL with the parameters `$1`, `$2`… Cached, because libraries use `strings` as a cache key. */
 export function statementOf(sql: string): Statement {
-  let statement = statements.get(sql)
-  if (statement === undefined) {
+  return statements.getOrInsertComputed(sql, () => {
     const source = withoutDollarQuotes(sql)
     const parts = source.split(/\$\d+/)
-    statement = {
+    return {
       strings: Object.freeze(Object.assign(parts, { raw: Object.freeze([...parts]) })),
       text: parts.reduce((text, part, at) => `${text}$${at}${part}`),
       indexes: [...source.matchAll(/\$(\d+)/g)].map(([, number]) => Number(number) - 1),
     }
-    statements.set(sql, statement)
-  }
-  return statement
+  })
 }
 
 /**

@@ -1,8 +1,48 @@
-/** Inserts a batch of ready jobs that differ only in their ids, payloads and times, and sends the rest once (benchmark `postgres-jobs`). */
-import type { MessageToStore } from '@nodosum/kernel'
-import { fastCompression, type SqlSettings } from './postgres-sql.ts'
+/** The parameters of the statements that insert jobs. */
 
-/** `$1` is the cluster, and `alikeValues` returns the others. Not for the app's transaction. */
+import type { MessageToStore } from '@nodosum/kernel'
+import { asciiJson } from '@nodosum/kernel/internal'
+import { runAtOf } from '../message-rows.ts'
+import { fastCompression, keyColumn, type SqlSettings } from './postgres-sql.ts'
+
+/** Returns the payloads and the rows for `insertRows`. @param terms further values for each row, from index 15 */
+export function insertValues(
+  messages: readonly MessageToStore[],
+  terms: readonly (readonly unknown[])[] = [],
+): [Buffer, string] {
+  let start = 1
+  const rows = messages.map((message, index) => {
+    const { id, application, envelope, payload, attempts, placement, failures = [] } = message
+    const { route = 'unrouted', priority = 0, isRunning = false, orderingKey } = placement ?? {}
+    start += payload.length
+    return [
+      id,
+      application,
+      envelope,
+      start - payload.length,
+      payload.length,
+      Math.round(message.acceptedMs),
+      Math.round(message.expiresMs),
+      Math.round(message.dueMs),
+      attempts,
+      failures.length === 0 ? '[]' : asciiJson(JSON.stringify(failures)),
+      route,
+      priority,
+      isRunning,
+      runAtOf(message),
+      orderingKey === undefined ? null : keyColumn(orderingKey),
+      ...(terms[index] ?? []),
+      placement?.groupLimit?.key,
+      placement?.groupLimit?.max,
+    ]
+  })
+  return [Buffer.concat(messages.map(({ payload }) => payload)), JSON.stringify(rows)]
+}
+
+/**
+ * Inserts a batch of ready jobs that differ only in their ids, payloads and times, and sends the rest once (benchmark `postgres-jobs`).
+ * `$1` is the cluster, and `alikeValues` returns the others. Not for the app's transaction.
+ */
 export function insertAlikeSql(settings: SqlSettings): string {
   return `WITH added AS (
       INSERT INTO ${settings.schema}.messages (cluster, application, route, envelope, priority, id, payload,
