@@ -14,7 +14,7 @@ import {
 } from 'nodosum'
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'
-import { afterTransaction } from '../../packages/jobs/src/engine/transaction-end.ts'
+import { afterTransaction } from '../../packages/jobs/src/engine/expected-rows.ts'
 import { storeConformanceTests } from '../../packages/store/src/conformance/index.ts'
 import {
   createPostgresTables,

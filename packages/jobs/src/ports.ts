@@ -123,19 +123,6 @@ export interface OutboxDependencies<
   endingOf(error: unknown): Ending
 }
 
-/** Reaches the other nodes that have a store. `messaging.application(name)` implements it. */
-export interface HandoffChannel<Sender> {
-  /** Returns the ids of the other nodes that have a store. */
-  nodes(): readonly string[]
-  /** Sends a request to one of these nodes. A failure names the node in `details.node`. */
-  request(
-    to: string | { readonly kind: 'any'; readonly key: null },
-    payload: unknown,
-    options: { readonly attemptsMax: number; readonly timeoutMs: number },
-  ): Promise<unknown>
-  onRequest(handler: (payload: unknown, sender: Sender) => Promise<void>): unknown
-}
-
 /** What the health check and the job report need to know of the cluster's workers. */
 export interface WorkerStatus {
   workersOf?(application: string): readonly string[]

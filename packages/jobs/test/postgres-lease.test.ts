@@ -23,12 +23,12 @@ async function delivering(jobLeaseMs?: number, attempts = 0) {
   const store = await postgresStore({ query }, { jobLeaseMs }).open()
   onTestFinished(() => store.close())
   const scheduler = simulatedScheduler()
-  const lease = new Lease(
+  const lease = new Lease({
     store,
     scheduler,
-    () => scheduler.nowMs(),
-    (error) => expect.unreachable(String(error)),
-  )
+    nowMs: () => scheduler.nowMs(),
+    onError: (error) => expect.unreachable(String(error)),
+  })
   const claim = async (nowMs: number) => {
     const [queue = expect.unreachable()] = (await store.queues.poll(nowMs)).ready
     const [claimed] = await store.due({

@@ -37,10 +37,14 @@ import {
   stoppedCode,
   unservedFailure,
 } from '@nodosum/messaging/internal'
-import { asInterruption, type Ending, type Interruption } from '../engine/ending.ts'
+import {
+  asInterruption,
+  type Ending,
+  type HistoryEntry,
+  type Interruption,
+} from '../engine/ending.ts'
+import { unknownOutcome } from '../engine/retry-policy.ts'
 import { parseRecord } from '../json-checks.ts'
-
-const unknownOutcome = 'ERR_NODOSUM_DELIVERY_UNKNOWN'
 
 /** Tells a worker's shutdown from a moved key, whose code it shares. */
 const returnedName = 'JobReturned'
@@ -156,11 +160,7 @@ export function isRedelivered({ attempts, failures }: StoredMessage): boolean {
   )
 }
 
-function historyEntryOf({
-  code,
-  message,
-  cause,
-}: NodosumError): (Ending & { kind: 'failed' })['error'] {
+function historyEntryOf({ code, message, cause }: NodosumError): HistoryEntry {
   const remote = cause instanceof RemoteError ? cause : null
   const privateRanges = rangesToSend(message) ?? (remote?.isMarked && [])
   return {

@@ -21,7 +21,6 @@ import { decodeValue, encodeValue, unstorable } from '../records/job-values.ts'
 import { decodeErrors, describeError, encodeErrors, restoreError } from '../records/step-error.ts'
 import { undoneRecord } from '../records/undone-job.ts'
 import { requireShared } from '../store/require-shared.ts'
-import { FinishedSteps } from './finished-steps.ts'
 import { StepFailures } from './step-failures.ts'
 
 const call = 'context.step(name, run, options)'
@@ -50,9 +49,9 @@ interface JobStepsDependencies {
   readonly signal: AbortSignal
   /** Throws if the attempt should not start another step. */
   checkpoint(): void
-  readonly attempt?: number
+  readonly attempt: number
   /** Whether a step has thrown because its attempt was interrupted. That is not an outcome of the step. */
-  isInterruption?(error: unknown): boolean
+  isInterruption(error: unknown): boolean
 }
 
 /** The steps of one attempt. A step that an earlier attempt has finished returns its stored result. */
@@ -83,7 +82,7 @@ export class JobSteps {
   constructor(messageId: string, dependencies: JobStepsDependencies) {
     this.#id = messageId
     this.#dependencies = dependencies
-    this.failures = new StepFailures(dependencies.attempt ?? 1, (name, value) =>
+    this.failures = new StepFailures(dependencies.attempt, (name, value) =>
       this.#writeFailures(name, value),
     )
   }
@@ -269,7 +268,7 @@ export class JobSteps {
     try {
       result = await run()
     } catch (error) {
-      if (!isInterruption?.(error)) this.failures.add(name, error)
+      if (!isInterruption(error)) this.failures.add(name, error)
       throw error
     }
     // The caller can still roll back the step of a job that was stopped.
@@ -351,4 +350,48 @@ function repeated(name: string): Error {
     '; give each its own name',
   )
   return keepMarks(new PermanentError(`${call}: ${problem}`))
+}
+
+type Page = Awaited<ReturnType<SharedJobs['finishedSteps']>>
+
+/** No further page is read while this many bytes wait for their steps. */
+const heldBytesMax = 8 * 1_048_576
+
+/**
+ * Reads ahead the results that a resumed job will ask for. A stored result never changes, so none can be stale. A step
+ * that is missing here may still have finished: only the store can say that it has not.
+ */
+class FinishedSteps {
+  readonly #read: (offset: number) => Promise<Page>
+  readonly #values = new Map<string, string>()
+  #heldBytes = 0
+  #next: number | null = 0
+  #reading: Promise<void> | null = null
+
+  constructor(read: (offset: number) => Promise<Page>) {
+    this.#read = read
+  }
+
+  /** Returns the value of a step's record, and forgets it. */
+  async take(name: string): Promise<string | undefined> {
+    while (!this.#values.has(name) && this.#next !== null && this.#heldBytes < heldBytesMax) {
+      this.#reading ??= this.#readPage(this.#next).finally(() => {
+        this.#reading = null
+      })
+      await this.#reading
+    }
+    const value = this.#values.get(name)
+    this.#values.delete(name)
+    this.#heldBytes -= value?.length ?? 0
+    return value
+  }
+
+  async #readPage(offset: number): Promise<void> {
+    const { steps, next } = await this.#read(offset)
+    for (const { name, value } of steps) {
+      if (!this.#values.has(name)) this.#heldBytes += value.length
+      this.#values.set(name, value)
+    }
+    this.#next = next
+  }
 }

@@ -88,9 +88,7 @@ export class StepFailures {
     step.thrown = step.errors.push(describeError(error))
     step.standing = null
     // One error, such as that of a lost connection, can fail several steps.
-    const owners = this.#thrown.get(error) ?? []
-    owners.push({ step, isCopy: false })
-    this.#thrown.set(error, owners)
+    this.#thrown.getOrInsert(error, []).push({ step, isCopy: false })
     this.#open.add(step)
     if (this.#isMoving) void this.#sync(step)
   }
@@ -155,12 +153,15 @@ export class StepFailures {
   }
 
   #stepOf(name: string): FailedStep {
-    const step = this.#steps.get(name) ?? {
-      ...{ name, errors: [], thrown: 0, stands: false },
-      ...{ stored: '', written: Promise.resolve(), standing: null },
-    }
-    this.#steps.set(name, step)
-    return step
+    return this.#steps.getOrInsertComputed(name, () => ({
+      name,
+      errors: [],
+      thrown: 0,
+      stands: false,
+      stored: '',
+      written: Promise.resolve(),
+      standing: null,
+    }))
   }
 
   #recordOf({ errors, stands }: FailedStep): string {

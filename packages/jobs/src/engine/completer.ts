@@ -20,8 +20,7 @@ import type { Requeue } from './job-state.ts'
 import type { Lease } from './lease.ts'
 import type { OutboxState } from './outbox-state.ts'
 import type { Poller } from './poller.ts'
-import { rejectersOf } from './rejections.ts'
-import { afterFailure, isInDoubt, isolationOf } from './retry-policy.ts'
+import { afterFailure, isInDoubt, isolationOf, rejectersOf } from './retry-policy.ts'
 import type { Workers } from './workers.ts'
 
 /** This much of each postponement counts towards the job's expiry. */
@@ -38,19 +37,7 @@ const deathsHeldMs = 20
 const acked: Settlement = { kind: 'delivered' }
 const ackedInBacklog: Settlement = { kind: 'delivered', precedesClaim: true }
 
-export interface CompleterDependencies<Call>
-  extends Pick<
-    OutboxDependencies<Call>,
-    | 'options'
-    | 'random'
-    | 'scheduler'
-    | 'logger'
-    | 'onDeadLetter'
-    | 'parseEnvelope'
-    | 'self'
-    | 'store'
-    | 'onJobEvent'
-  > {
+export interface CompleterDependencies<Call> extends Omit<OutboxDependencies<Call>, 'deliver'> {
   readonly state: OutboxState
   readonly lease: Lease
   readonly poller: Poller

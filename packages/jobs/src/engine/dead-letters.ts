@@ -1,6 +1,5 @@
 import type { DeadLetter, DeadLetterFilter } from '@nodosum/kernel'
-import type { AuditAction } from '@nodosum/kernel/internal'
-import { neverExpiresInMs, sleep } from '@nodosum/kernel/internal'
+import { type AuditAction, neverExpiresInMs, sleep } from '@nodosum/kernel/internal'
 import {
   type CallOption,
   type CallOptions,
@@ -76,10 +75,7 @@ const replayOptions: CallOptions = new Map([
 ])
 
 interface DeadLettersDependencies<Letter extends DeadLetterSummary = DeadLetterSummary>
-  extends Omit<
-    OutboxDependencies<never, Letter>,
-    'self' | 'random' | 'deliver' | 'endingOf' | 'workers'
-  > {
+  extends Omit<OutboxDependencies<never, Letter>, 'deliver' | 'workers'> {
   wake(): void
   /** Set if access rules may hide some of the dead letters. */
   readonly access?: ReadAccess | undefined

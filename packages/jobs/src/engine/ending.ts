@@ -45,10 +45,10 @@ type Setback =
   | { readonly kind: 'unknown'; readonly isOrderly: boolean }
 
 /** An entry of a job's failure history, without its time. */
-export type Failure = Omit<FailedDelivery, 'atMs'>
+export type HistoryEntry = Omit<FailedDelivery, 'atMs'>
 
 /** At the holder, `error` is what the history stores. On the worker, it is the value that was thrown. */
-export type Ending<Cause = Failure> =
+export type Ending<Cause = HistoryEntry> =
   { readonly kind: 'done' } | (Setback & { readonly error: Cause })
 
 export const done = { kind: 'done' } as const

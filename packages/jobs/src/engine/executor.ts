@@ -21,8 +21,8 @@ import { type HeldAttempt, RunningAttempts } from './running-attempts.ts'
 import type { FoundAttempt } from './workers.ts'
 
 interface ExecutorDependencies<Call extends Envelope>
-  extends Pick<OutboxDependencies<Call>, 'store' | 'scheduler' | 'deliver' | 'endingOf'>,
-    Pick<CompleterDependencies<Call>, 'state' | 'lease' | 'poller' | 'workers' | 'nowMs'> {
+  extends CompleterDependencies<Call>,
+    Pick<OutboxDependencies<Call>, 'deliver'> {
   readonly completer: Completer<Call>
   readonly recorder: Recorder
   readonly postponed: Pick<PostponedJobs, 'add'>
@@ -98,8 +98,7 @@ export class Executor<Call extends Envelope> {
 
   /** Gives up the claims on the running attempts. Their workers continue, and report to the next claimant. */
   async abandonRunning(): Promise<void> {
-    const { nowMs } = this.#dependencies
-    const failure = { ...resultNotReceived, atMs: nowMs() }
+    const failure = { ...resultNotReceived, atMs: this.#dependencies.nowMs() }
     await Promise.all(
       this.running.all.map((attempt) => {
         attempt.isGivenUp = true

@@ -5,7 +5,8 @@ import {
   type StoredMessage,
 } from '@nodosum/kernel'
 import { BoundedMap, isBytes, packFailure, type TableSizes } from '@nodosum/kernel/internal'
-import type { Envelope, HandoffChannel } from '../ports.ts'
+import type { Application, MessageContext } from '@nodosum/messaging'
+import type { Envelope } from '../ports.ts'
 
 /**
  * A receiver that times out may still store the message, which would then run twice. Each attempt therefore
@@ -25,6 +26,9 @@ const failuresMax = 32
 
 const acceptedMax = 4_096
 const timedOutMax = 256
+
+/** Reaches the other nodes that have a store. */
+export type HandoffChannel = Pick<Application, 'nodes' | 'request' | 'onRequest'>
 
 /** A job in transit to another node. */
 export interface HandoffMessage {
@@ -46,8 +50,8 @@ export interface HandoffMessage {
  * Moves jobs from a draining node to other nodes with a store. A lost reply can leave a job on
  * several nodes, so the message keeps its id and is marked as a possible redelivery.
  */
-export class Handoff<Sender> {
-  readonly #channel: HandoffChannel<Sender>
+export class Handoff {
+  readonly #channel: HandoffChannel
   /** Recent handoffs, so that one that is repeated after a timeout is stored once. */
   readonly #accepted = new BoundedMap<string, Promise<void>>(acceptedMax)
   /** The writes of received jobs that have not ended, by message id. The channel limits its concurrent requests. */
@@ -58,8 +62,8 @@ export class Handoff<Sender> {
 
   /** @param accept resolves when a received message is on this node's disk */
   constructor(
-    channel: HandoffChannel<Sender>,
-    accept: (message: HandoffMessage, sender: Sender) => Promise<void>,
+    channel: HandoffChannel,
+    accept: (message: HandoffMessage, sender: MessageContext) => Promise<void>,
   ) {
     this.#channel = channel
     channel.onRequest(async (payload, sender) => {

@@ -1,10 +1,5 @@
-import type {
-  MessageStore,
-  Scheduler,
-  Settlement,
-  StoredMessage,
-  TimerHandle,
-} from '@nodosum/kernel'
+import type { Settlement, StoredMessage, TimerHandle } from '@nodosum/kernel'
+import type { OutboxDependencies } from '../ports.ts'
 import { type ClaimedJob, expectedRow } from './job-state.ts'
 
 /** A lease expiry that never arrives. It exceeds any Date, so it is never mistaken for a due time. */
@@ -14,6 +9,12 @@ const renewalsPerLease = 3
 /** A renewal also finds the jobs that were stopped, which a long lease must not delay. */
 const renewalIntervalMaxMs = 10_000
 
+interface LeaseDependencies extends Pick<OutboxDependencies, 'store' | 'scheduler'> {
+  /** Returns milliseconds since the Unix epoch. */
+  nowMs(): number
+  onError(error: unknown): void
+}
+
 /** Renews the claims on in-flight messages, so that other nodes that share the store do not take them. */
 export class Lease {
   /** Whether other nodes can claim a message whose lease has expired. */
@@ -21,10 +22,7 @@ export class Lease {
   /** Called when another node has taken over a message in flight, or has completed it. */
   onLost: ((message: StoredMessage) => void) | null = null
   readonly #durationMs: number
-  readonly #store: MessageStore
-  readonly #scheduler: Scheduler
-  readonly #nowMs: () => number
-  readonly #onError: (error: unknown) => void
+  readonly #dependencies: LeaseDependencies
   readonly #held = new Set<StoredMessage>()
   /** The latest lease expiry that a renewal may have written, by payload, which copies of a message share. */
   readonly #renewedUntilMs = new WeakMap<Uint8Array, number>()
@@ -35,17 +33,9 @@ export class Lease {
   #confirmedUntilMs = 0
   #isRenewing = false
 
-  /** @param nowMs returns milliseconds since the Unix epoch */
-  constructor(
-    store: MessageStore,
-    scheduler: Scheduler,
-    nowMs: () => number,
-    onError: (error: unknown) => void,
-  ) {
-    this.#store = store
-    this.#scheduler = scheduler
-    this.#nowMs = nowMs
-    this.#onError = onError
+  constructor(dependencies: LeaseDependencies) {
+    const { store } = dependencies
+    this.#dependencies = dependencies
     this.isShared = store.shared !== null
     this.#durationMs = store.shared?.leaseMs ?? neverMs
   }
@@ -65,7 +55,7 @@ export class Lease {
     const { position, payload, dueMs } = message
     const untilMs = this.#renewedUntilMs.get(payload) ?? dueMs
     const claim = expectedRow(message, untilMs, settlement.kind !== 'delivered' && this.isShared)
-    return this.#store.settle(
+    return this.#dependencies.store.settle(
       position,
       // Every job is acked, and a literal is cheaper than a spread (benchmark `h2-stored-64`).
       settlement.kind === 'delivered'
@@ -89,15 +79,17 @@ export class Lease {
 
   #renewLater(): void {
     if (this.#timer !== null || this.#held.size === 0) return
+    const { scheduler, nowMs, onError } = this.#dependencies
     const delayMs = Math.min(renewalIntervalMaxMs, this.#durationMs / renewalsPerLease)
-    this.#timer = this.#scheduler.after(delayMs, () => {
+    this.#timer = scheduler.after(delayMs, () => {
       this.#timer = null
-      this.#renewAll(this.untilMs(this.#nowMs())).catch(this.#onError)
+      this.#renewAll(this.untilMs(nowMs())).catch(onError)
       this.#renewLater()
     })
   }
 
   async #renewAll(dueMs: number): Promise<void> {
+    const { shared } = this.#dependencies.store
     const held = [...this.#held]
     this.#unconfirmed = held.length === 0 ? 0 : this.#unconfirmed + 1
     // A node that examines a lapsed lease extends it, so from now on only the attempt identifies the claim.
@@ -106,7 +98,7 @@ export class Lease {
     this.#isRenewing = true
     try {
       const contested = held.filter((message) => this.#isContested(message)).map(({ id }) => id)
-      const taken = new Set(await this.#store.shared?.queues.renew(held, dueMs, contested))
+      const taken = new Set(await shared?.queues.renew(held, dueMs, contested))
       this.#confirmedUntilMs = dueMs
       this.#unconfirmed = 0
       // A message that this node has acked meanwhile is no longer held.
@@ -123,7 +115,7 @@ export class Lease {
    * was lost by the database, as in a failover, and this attempt is all that is left of the job.
    */
   #isContested({ attempts, failures, dueMs }: StoredMessage): boolean {
-    const hasLapsed = this.#nowMs() >= Math.max(dueMs, this.#confirmedUntilMs)
+    const hasLapsed = this.#dependencies.nowMs() >= Math.max(dueMs, this.#confirmedUntilMs)
     return attempts > 1 || failures.length > 0 || hasLapsed
   }
 }

@@ -1,14 +1,14 @@
-import type { ClaimTerms, StoredMessage } from '@nodosum/kernel'
+import type { ClaimTerms, MessageStore, StoredMessage } from '@nodosum/kernel'
 import type { Envelope } from '../ports.ts'
 import { updatedEnvelope } from '../records/run-history.ts'
 import { findPending } from '../store/any-store.ts'
 import type { Completer, CompleterDependencies } from './completer.ts'
 import { type Executor, earliestMs } from './executor.ts'
-import type { HandoffTurns } from './handoff-turns.ts'
+import { type HandoffMessage, toHandoff } from './handoff.ts'
 import { markInDoubt } from './retry-policy.ts'
 
 /** The batches of a handoff. Their claims do not end. */
-export const handoffTerms: Omit<ClaimTerms, 'nowMs'> = {
+const handoffTerms: Omit<ClaimTerms, 'nowMs'> = {
   untilMs: Number.MAX_SAFE_INTEGER,
   limit: 256,
   bytesMax: 4_194_304,
@@ -20,8 +20,35 @@ const keptMax = 50_000
 /** Resolves when another node has stored the message. */
 export type Give = (message: StoredMessage, nowMs: number) => Promise<void>
 
-interface LeavingBacklogDependencies<Call extends Envelope>
-  extends Pick<CompleterDependencies<Call>, 'store' | 'workers' | 'nowMs'> {
+/**
+ * Lets handoffs and changes of jobs take turns, in the order of their arrival. A handoff sends a copy of the job and
+ * then deletes the row, so a change in between would be lost.
+ */
+export class HandoffTurns {
+  readonly #handoffs = new Set<Promise<unknown>>()
+  readonly #changes = new Set<Promise<unknown>>()
+
+  handOff<Result>(work: () => Promise<Result>): Promise<Result> {
+    return inTurn(work, this.#handoffs, this.#changes)
+  }
+
+  /** @param write only writes to the store, because a drain waits for it */
+  change<Result>(write: () => Promise<Result>): Promise<Result> {
+    return inTurn(write, this.#changes, this.#handoffs)
+  }
+}
+
+function inTurn<Result>(
+  work: () => Promise<Result>,
+  own: Set<Promise<unknown>>,
+  others: ReadonlySet<Promise<unknown>>,
+): Promise<Result> {
+  const done = others.size === 0 ? work() : Promise.allSettled(others).then(work)
+  own.add(done)
+  return done.finally(() => own.delete(done))
+}
+
+interface LeavingBacklogDependencies<Call extends Envelope> extends CompleterDependencies<Call> {
   readonly completer: Completer<Call>
   readonly executor: Executor<Call>
   readonly turns: HandoffTurns
@@ -119,4 +146,35 @@ export class LeavingBacklog<Call extends Envelope> {
     await completer.ack(message)
     return true
   }
+}
+
+/** Empties a store that has no outbox. A message is deleted only after its copy is on disk. */
+export async function moveMessages(
+  source: MessageStore,
+  adopt: (message: HandoffMessage) => Promise<void>,
+  isOver: () => boolean,
+  nowMs: () => number,
+): Promise<number> {
+  const move = async (message: StoredMessage): Promise<void> => {
+    const { position, failures, runAtMs = nowMs() } = message
+    // The claim has counted an attempt that does not take place.
+    const attempts = message.attempts - 1
+    try {
+      await adopt(toHandoff({ ...message, attempts }, nowMs()))
+    } catch (error) {
+      await source.settle(position, { kind: 'postponed', dueMs: runAtMs, attempts, failures })
+      throw error
+    }
+    await source.settle(position, { kind: 'delivered' })
+  }
+  let count = 0
+  while (!isOver()) {
+    const claimed = await source.claimForHandoff({ ...handoffTerms, nowMs: nowMs() })
+    const results = await Promise.allSettled(claimed.map(move))
+    const failure = results.find((result) => result.status === 'rejected')
+    if (failure !== undefined) throw failure.reason
+    if (results.length === 0) break
+    count += results.length
+  }
+  return count
 }

@@ -90,6 +90,7 @@ export class OutboxMonitor {
     ]
   }
 
+  /** Whether jobs of the application are waiting for a free worker. */
   hasWaitingJobs(application: string): boolean {
     return this.#queueProgress().some(
       (queue) => queue.application === application && isHeldUp(queue),

@@ -21,7 +21,6 @@ import type { Enqueued } from '@nodosum/messaging'
 import { type GivenKey, type OnMocked, withBoundTransaction } from '@nodosum/messaging/internal'
 import { type JobWriter, type NewJob, storeJobs } from '../enqueue/store-jobs.ts'
 import type { DeadLetterSummary, Envelope, OutboxDependencies } from '../ports.ts'
-import type { QueueOfLetter } from '../records/revive-letters.ts'
 import type { StoredSnapshot } from '../stats/snapshot.ts'
 import { StoreCounter } from '../stats/store-counter.ts'
 import { requireShared } from '../store/require-shared.ts'
@@ -32,11 +31,9 @@ import { DeadLetters } from './dead-letters.ts'
 import { Executor } from './executor.ts'
 import { expectRow } from './expected-rows.ts'
 import type { HandoffMessage } from './handoff.ts'
-import { HandoffTurns } from './handoff-turns.ts'
 import { IdempotencyKeys } from './idempotency-keys.ts'
 import { Lease } from './lease.ts'
-import { type Give, LeavingBacklog } from './leaving-backlog.ts'
-import { moveMessages } from './move-messages.ts'
+import { type Give, HandoffTurns, LeavingBacklog, moveMessages } from './leaving-backlog.ts'
 import { OutboxMonitor } from './outbox-monitor.ts'
 import { OutboxState } from './outbox-state.ts'
 import { PoisonJobs } from './poison-jobs.ts'
@@ -44,7 +41,7 @@ import { Poller } from './poller.ts'
 import { Recorder } from './recorder.ts'
 import { markInDoubt } from './retry-policy.ts'
 import { Ticker } from './ticker.ts'
-import { localWorkers, type NewJobs, type Workers } from './workers.ts'
+import { localWorkers, type NewJobs } from './workers.ts'
 
 /** How long `close` waits for a shared store. What stays claimed is recovered when its lease ends. */
 const sharedCloseTimeoutMs = 5_000
@@ -80,6 +77,8 @@ export class Outbox<
   /** @internal */
   readonly writer: JobWriter<Call>
   /** @internal */
+  readonly completer: Completer<Call>
+  /** @internal */
   readonly recorder: Recorder
   /** @internal */
   readonly counter: StoreCounter
@@ -95,8 +94,6 @@ export class Outbox<
   readonly #lease: Lease
   readonly #poller: Poller
   readonly #executor: Executor<Call>
-  readonly #completer: Completer<Call>
-  readonly #workers: Workers<Call>
   readonly #backlog: LeavingBacklog<Call>
   readonly #cleaner: Cleaner
   readonly #poison: PoisonJobs
@@ -115,14 +112,14 @@ export class Outbox<
     const state = new OutboxState(store, logger, scheduler)
     state.idleWatch = dependencies.idleWatch ?? null
     const workers = dependencies.workers ?? localWorkers(pinnedPrefix)
-    const lease = new Lease(store, scheduler, nowMs, state.reportError)
+    const lease = new Lease({ store, scheduler, nowMs, onError: state.reportError })
     this.#idPrefix = newBootId(random)
     const processId = `${self} ${this.#idPrefix}`
     const shared = { ...dependencies, workers, state, lease, nowMs, processId }
     this.#poison = new PoisonJobs({
       store,
       scheduler,
-      callOf: (job) => this.#completer.callOf(job),
+      callOf: (job) => this.completer.callOf(job),
     })
     const dispatch = (message: StoredMessage, claim: Claim): Promise<void> => {
       const settled = this.#executor.dispatch(message, claim)
@@ -131,12 +128,11 @@ export class Outbox<
       return settled
     }
     const poller = new Poller({ ...shared, dispatch })
-    this.#workers = workers
     this.counter = new StoreCounter(shared)
     state.jobs.counter = this.counter
-    this.#completer = new Completer<Call>({ ...shared, poller })
+    this.completer = new Completer<Call>({ ...shared, poller })
     this.recorder = new Recorder(shared)
-    const engine = { ...shared, poller, completer: this.#completer, recorder: this.recorder }
+    const engine = { ...shared, poller, completer: this.completer, recorder: this.recorder }
     this.monitor = new OutboxMonitor(shared)
     this.#executor = new Executor<Call>({ ...engine, postponed: this.monitor.postponed })
     this.#backlog = new LeavingBacklog<Call>({
@@ -150,8 +146,8 @@ export class Outbox<
       newId: () => this.#newId(),
       formatEnvelope: dependencies.formatEnvelope ?? JSON.stringify,
       routeOf: (id, application, call) =>
-        this.#completer.routeOf({ id, application, failures: [] }, call, 0),
-      engine: { expect: (row, job, transaction) => expectRow(engine, row, job, transaction) },
+        this.completer.routeOf({ id, application, failures: [] }, call, 0),
+      expect: (row, job, transaction) => expectRow(engine, row, job, transaction),
     }
     const ticker = new Ticker<Call>({ ...engine, writer: this.writer })
     poller.onPolled = (nextTickMs) => {
@@ -246,7 +242,7 @@ export class Outbox<
    */
   adoptAll(source: MessageStore, isOver: () => boolean): Promise<number> {
     const adopt = (message: HandoffMessage): Promise<void> => this.adopt(message)
-    return moveMessages(acceptStore(source), { adopt, isOver, nowMs: this.#nowMs })
+    return moveMessages(acceptStore(source), adopt, isOver, this.#nowMs)
   }
 
   /**
@@ -261,9 +257,7 @@ export class Outbox<
     isOver: () => boolean,
     hasReceiver: (application: string) => boolean = () => true,
   ): Promise<void> {
-    const state = this.#state
-    state.isPaused = true
-    this.#poller.reconsider()
+    this.#setPaused(true)
     // A shared store needs no handoff, because other nodes claim from it directly.
     if (this.#lease.isShared) return
     try {
@@ -272,18 +266,13 @@ export class Outbox<
       })
     } finally {
       this.handoffInFlight = null
-      state.isPaused = false
-      this.#poller.reconsider()
+      this.#setPaused(false)
     }
   }
 
-  /** @internal */
-  readonly queueOfLetter: QueueOfLetter = (letter) => this.#completer.queueOfLetter(letter)
-
   /** Claims jobs from a shared store again. Call it only after `handOver` has resolved. */
   resume(): void {
-    this.#state.isPaused = false
-    this.#poller.reconsider()
+    this.#setPaused(false)
     this.#poller.pollWithin(0)
   }
 
@@ -311,8 +300,7 @@ export class Outbox<
    * @internal
    */
   async leaveStore(settled: Promise<void>): Promise<void> {
-    this.#state.isPaused = true
-    this.#poller.reconsider()
+    this.#setPaused(true)
     await settled
     const stopped = this.#stopTasks()
     this.#lease.close()
@@ -336,9 +324,10 @@ export class Outbox<
 
   /** Returns the ids of the paused jobs that this node has passed to its own worker. @internal */
   pausedIds(): string[] {
+    const { self, workers } = this.#dependencies
     return this.#executor.running.all.flatMap(({ message, slot }) => {
-      const call = slot?.worker === this.#dependencies.self && this.#completer.callOf(message)
-      return call && this.#workers.isPaused?.(message.application, call) ? message.id : []
+      const call = slot?.worker === self && this.completer.callOf(message)
+      return call && workers?.isPaused?.(message.application, call) ? message.id : []
     })
   }
 
@@ -399,7 +388,7 @@ export class Outbox<
   countTables(tables: TableSizes): void {
     this.#state.jobs.countTables(tables)
     this.#state.activity.countTables(tables)
-    this.#completer.offers.countTables(tables)
+    this.completer.offers.countTables(tables)
   }
 
   /**
@@ -427,11 +416,6 @@ export class Outbox<
     return this.monitor.jobHealth(problems)
   }
 
-  /** Whether jobs of the application are waiting for a free worker. @internal */
-  hasWaitingJobs(application: string): boolean {
-    return this.monitor.hasWaitingJobs(application)
-  }
-
   /**
    * The stop of a job may have missed its worker, whose slot a hung handler would then keep for good. A signal keeps
    * its first reason, so the abort waits briefly to learn whether a stop has ended the claim.
@@ -453,6 +437,11 @@ export class Outbox<
   close(): Promise<void> {
     this.#closing ??= this.#close()
     return this.#closing
+  }
+
+  #setPaused(isPaused: boolean): void {
+    this.#state.isPaused = isPaused
+    this.#poller.reconsider()
   }
 
   #stopTasks(): Promise<void> {

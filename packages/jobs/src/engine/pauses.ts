@@ -48,8 +48,9 @@ export class Pauses {
       this.#names = names
       this.#paused = new Map()
       for (const [application = '', method] of names.map((name) => name.split(' '))) {
-        const others = this.#paused.get(application) ?? []
-        this.#paused.set(application, [...others, method === undefined ? null : hashText(method)])
+        this.#paused
+          .getOrInsert(application, [])
+          .push(method === undefined ? null : hashText(method))
       }
     }
   }

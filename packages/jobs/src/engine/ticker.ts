@@ -1,7 +1,7 @@
 import { NodosumError, type ScheduleRow, type ScheduleTick, type SharedJobs } from '@nodosum/kernel'
 import { jobOfTick } from '../enqueue/job-template.ts'
 import { type JobRow, type JobWriter, type NewJob, storeJobs } from '../enqueue/store-jobs.ts'
-import type { Envelope, OutboxDependencies } from '../ports.ts'
+import type { Envelope } from '../ports.ts'
 import { type JobTemplate, namesOf } from '../records/stored-schedule.ts'
 import { lastTick, ticksOf } from '../schedules/timing.ts'
 import type { Completer, CompleterDependencies } from './completer.ts'
@@ -17,9 +17,7 @@ type Times = { readonly plannedMs: number; readonly nextMs: number }
 
 type Tick<Call extends Envelope> = Omit<ScheduleTick, 'job'> & { readonly job: NewJob<Call> }
 
-interface TickerDependencies<Call extends Envelope>
-  extends Pick<OutboxDependencies, 'store' | 'onlyEnqueues'>,
-    Pick<CompleterDependencies<Call>, 'state' | 'poller' | 'nowMs'> {
+interface TickerDependencies<Call extends Envelope> extends CompleterDependencies<Call> {
   readonly completer: Completer<Call>
   readonly writer: JobWriter<Call>
 }
@@ -87,8 +85,9 @@ export class Ticker<Call extends Envelope> {
       }
       const template = JSON.parse(schedule.value) as JobTemplate
       const timing = `${schedule.tickMs} ${schedule.timing}`
-      const { plannedMs, nextMs } = known.get(timing) ?? timesOf(schedule, nowMs)
-      known.set(timing, { plannedMs, nextMs })
+      const { plannedMs, nextMs } = known.getOrInsertComputed(timing, () =>
+        timesOf(schedule, nowMs),
+      )
       const job = jobOfTick(application, template, completer.callOf(template) as Call, {
         id,
         plannedMs,

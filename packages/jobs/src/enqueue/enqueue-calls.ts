@@ -136,7 +136,7 @@ export function enqueueCalls(producer: Producer): EnqueueCalls {
     enqueue,
     emit,
     enqueueMany: (method, payloads, shared) =>
-      enqueueMany(producer, method, payloads, shared, async (payload, given) => {
+      enqueueMany(scheduler, producer.binder, method, payloads, shared, async (payload, given) => {
         const checked = checkedOptions(enqueueManyCall, given, scheduler.wallMs())
         const encoded = await producer.encode(method, payload)
         const jobOf = (options: CheckedOptions): CallJob =>

@@ -34,10 +34,8 @@ type Job = PreparedJob & Pick<EnqueueOptions, 'id' | 'orderingKey'>
 
 /** Prepares all jobs, and then stores them in batches. */
 export async function enqueueMany(
-  {
-    scheduler,
-    binder,
-  }: { readonly scheduler: Scheduler; readonly binder: TransactionBinder | null },
+  scheduler: Scheduler,
+  binder: TransactionBinder | null,
   method: MessageMethod,
   payloads: readonly unknown[],
   options: EnqueueManyOptions<never> = {},

@@ -52,10 +52,10 @@ export interface JobWriter<Call extends Envelope = Envelope> {
   newId(): string
   formatEnvelope(call: Call): string
   routeOf(id: string, application: string, call: Call): string
-  /** Null in a process that runs no jobs. */
-  readonly engine: {
-    expect(row: JobRow, job: NewJob<Call>, transaction: DatabaseClient | undefined): ExpectedRow
-  } | null
+  /** Announces a row to the engine. Null in a process that runs no jobs. */
+  readonly expect:
+    | ((row: JobRow, job: NewJob<Call>, transaction?: DatabaseClient) => ExpectedRow)
+    | null
 }
 
 interface WriteTerms {
@@ -75,14 +75,14 @@ export async function storeJobs<Call extends Envelope>(
   jobs: readonly NewJob<Call>[],
   { transaction, write }: WriteTerms,
 ): Promise<Enqueued[]> {
-  const { store, engine } = writer
+  const { store, expect } = writer
   if (transaction !== undefined) requireShared(store, 'the option transaction')
   for (const job of jobs) checkJob(store, job)
   const nowMs = writer.nowMs()
   const built = jobs.map((job) => rowOf(writer, job, nowMs))
   const expected =
-    write === undefined && engine !== null
-      ? jobs.map((job, index) => engine.expect(built[index] as JobRow, job, transaction))
+    write === undefined && expect !== null
+      ? jobs.map((job, index) => expect(built[index] as JobRow, job, transaction))
       : undefined
   const rows = expected?.map(({ row }) => row) ?? built
   const [job, row] = [jobs[0] as NewJob<Call>, rows[0] as JobRow]

@@ -10,8 +10,7 @@ import type { JobHost } from './ports.ts'
 /** The waiter's next poll repeats a request, so a silent node need not hold up the others for long. */
 const timeoutMs = 5_000
 
-export interface AwaitedJobsDependencies
-  extends Pick<JobHost, 'self' | 'directory' | 'scheduler' | 'channel' | 'handlersOf'> {
+interface AwaitedJobsDependencies extends JobHost {
   /** The members that share this node's store. */
   storePeers(): readonly NodeId[]
 }

@@ -8,7 +8,12 @@ import {
   newBootId,
 } from '@nodosum/kernel'
 import { type EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
-import { neverExpiresInMs, parseStreamName, silentAudit } from '@nodosum/kernel/internal'
+import {
+  acceptStore,
+  neverExpiresInMs,
+  parseStreamName,
+  silentAudit,
+} from '@nodosum/kernel/internal'
 import { systemRandom, systemScheduler } from '@nodosum/kernel/node'
 import { type EnqueueCalls, messagingOptions, type SubscribingContract } from '@nodosum/messaging'
 import {
@@ -28,9 +33,9 @@ import { answerQuery } from '../queries/query-table.ts'
 import type { FoundStore } from '../queries/store-finder.ts'
 import { resultBytesMaxOf } from '../records/job-results.ts'
 import type { StoredCall } from '../records/stored-call.ts'
+import { requireShared } from '../store/require-shared.ts'
 import { JobWaiters } from '../waiters/job-waiters.ts'
 import { formatRoute } from '../workers/worker-route.ts'
-import { clientStore } from './client-store.ts'
 import { formatStoredCall, parseStoredCall } from './stored-json.ts'
 import { checkSize } from './stored-size.ts'
 
@@ -66,7 +71,7 @@ export function jobClient(
     newId: () => `${newBootId(random)}.1`,
     formatEnvelope: formatStoredCall,
     routeOf: (_id, _application, call) => routeWithoutMembers(call),
-    engine: null,
+    expect: null,
   })
 
   const producer: Producer = {
@@ -162,4 +167,32 @@ export function jobClient(
 function routeWithoutMembers({ to, features }: StoredCall): string {
   const isAny = isRule(to) && to.kind === 'any' && (to.tags ?? to.canary) === undefined
   return isAny ? formatRoute(features ? { upgraded: true } : {}) : 'unrouted'
+}
+
+/** Opens a job client's store on first use. A call in a transaction waits for no other connection, and gets an open store at once. */
+function clientStore(
+  openStore: (transaction?: DatabaseClient) => Promise<MessageStore>,
+): (transaction?: DatabaseClient) => MessageStore | Promise<MessageStore> {
+  /** By transaction, because one caller's rollback must not fail the others. The pool's key is the function `open`. */
+  const openings = new WeakMap<object, Promise<MessageStore>>()
+  /** Serves only calls in transactions, because its opening may not have tested the pool's client. */
+  let opened: MessageStore | null = null
+
+  async function open(transaction?: DatabaseClient): Promise<MessageStore> {
+    const key = transaction ?? open
+    const opening = openings.get(key) ?? openStore(transaction).then(acceptStore)
+    openings.set(key, opening)
+    try {
+      const store = await opening
+      requireShared(store, 'createJobClient(options)')
+      opened = store
+      return store
+    } catch (error) {
+      openings.delete(key)
+      throw error
+    }
+  }
+
+  return (transaction) =>
+    transaction !== undefined && opened !== null ? opened : open(transaction)
 }

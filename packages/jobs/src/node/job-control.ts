@@ -1,9 +1,12 @@
 import { type ApplicationId, isNodosumError, type NodeId } from '@nodosum/kernel'
 import { sleep } from '@nodosum/kernel/internal'
 import { refusalError, unservedError } from '../attempts/job-frames.ts'
-import type { KeyReservations, ReserveRequest } from '../attempts/key-reservations.ts'
+import type {
+  KeyReservations,
+  ReserveRequest,
+  RunningKeysRequest,
+} from '../attempts/key-reservations.ts'
 import type { RunningJobs } from '../attempts/running-jobs.ts'
-import type { RunningKeysRequest } from '../attempts/running-keys.ts'
 import type { HandlesRequest } from '../attempts/unusable-jobs.ts'
 import type { WorkerDrain } from '../attempts/worker-drain.ts'
 import {
@@ -57,11 +60,7 @@ type Request =
 type Caller = AccessContext['caller']
 type Sender = { readonly from: string; readonly identity: string | null }
 
-interface JobControlDependencies
-  extends Pick<
-    JobHost,
-    'self' | 'directory' | 'scheduler' | 'channel' | 'access' | 'handlersOf' | 'onlyEnqueues'
-  > {
+interface JobControlDependencies extends JobHost {
   readonly stored: NodeStore
   readonly workers: NodeWorkers
   readonly running: RunningJobs
@@ -111,7 +110,7 @@ export class JobControl {
     payload: unknown,
     context: Sender & { readonly signal: AbortSignal },
   ): unknown => {
-    const { reservations, events } = this.#dependencies
+    const { reservations, events, running, workers } = this.#dependencies
     const request = payload as Request
     const from = context.from as NodeId
     const caller = { from, identity: context.identity }
@@ -119,7 +118,7 @@ export class JobControl {
       case 'locate':
         return this.#locate(request, from)
       case 'settled':
-        return void this.#dependencies.running.forgetEnding(request.id)
+        return void running.forgetEnding(request.id)
       case 'running-keys':
         return reservations.running.answer(request, from)
       case 'reserve':
@@ -131,7 +130,7 @@ export class JobControl {
       case 'borrow':
         return this.#borrow(request, caller).catch(this.#keepCode)
       case 'limits':
-        return this.#dependencies.workers.limitsReached()
+        return workers.limitsReached()
       case 'rate-limited':
         return this.#limitReached(request)
       case 'permits':
@@ -144,7 +143,7 @@ export class JobControl {
       case 'stop':
         return this.#stop(request, caller).catch(this.#keepCode)
       case 'result':
-        return this.#resultOf(request, caller).catch(this.#keepCode)
+        return Promise.try(() => events.resultOf(request, caller)).catch(this.#keepCode)
       case 'manage':
         return this.#answer(request, caller).catch(this.#keepCode)
       default:
@@ -241,10 +240,6 @@ export class JobControl {
     const { queries } = this.#dependencies
     if (!isVerb(query.verb)) throw unservedError('unknown job query')
     return await queries.answer(query, caller)
-  }
-
-  async #resultOf(request: ResultRequest, caller: Caller): Promise<string | null> {
-    return this.#dependencies.events.resultOf(request, caller)
   }
 
   async #stop(job: ControlRequest & { kind: 'stop' }, caller: Caller): Promise<boolean> {

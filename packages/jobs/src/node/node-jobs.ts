@@ -285,7 +285,7 @@ export class NodeJobs {
         }
       })
     const hasWaitingJobs = (application: string): boolean =>
-      this.stored.outbox?.hasWaitingJobs(application) === true
+      this.stored.outbox?.monitor.hasWaitingJobs(application) === true
     return stuckJobProblems(running, hasWaitingJobs, scheduler)
   }
 }

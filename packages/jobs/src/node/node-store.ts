@@ -18,11 +18,11 @@ import {
 } from '@nodosum/messaging/internal'
 import { endingOf } from '../attempts/job-frames.ts'
 import { DeadLetters } from '../engine/dead-letters.ts'
-import { Handoff } from '../engine/handoff.ts'
+import { Handoff, type HandoffChannel } from '../engine/handoff.ts'
 import { Outbox } from '../engine/outbox.ts'
 import { Pauses } from '../engine/pauses.ts'
 import { invalid } from '../job-errors.ts'
-import type { HandoffChannel, OutboxDependencies } from '../ports.ts'
+import type { OutboxDependencies } from '../ports.ts'
 import type { AccessRules } from '../queries/ports.ts'
 import type { StoredCall } from '../records/stored-call.ts'
 import { turnTakers } from '../workers/job-channel.ts'
@@ -36,8 +36,6 @@ type NodeStoreDependencies = JobSenderDependencies &
 
 /** The outbox of a node. */
 export type CallOutbox = Outbox<StoredCall, DeadLetter>
-
-type Sender = { readonly from: string; readonly identity: string | null }
 
 /** A node's store and its engine, which open on first use. */
 export class NodeStore {
@@ -53,7 +51,7 @@ export class NodeStore {
   /** By application. */
   readonly #runningMax = new Map<string, number>()
   #opening: Promise<CallOutbox> | null = null
-  #handoff: Handoff<Sender> | null = null
+  #handoff: Handoff | null = null
   #openError: Error | null = null
   #isDraining = false
   #closeError: Error | null = null
@@ -130,7 +128,7 @@ export class NodeStore {
   }
 
   /** This node, as the access rules of a worker see it. */
-  get signature(): Sender {
+  get signature(): NonNullable<StoredCall['sender']> {
     return { from: this.#dependencies.self, identity: this.#dependencies.identity?.() ?? null }
   }
 
@@ -161,9 +159,9 @@ export class NodeStore {
     else await (await this.open()).keys.onceForCall(handled, work, keyReused)
   }
 
-  enableHandoff(channel: HandoffChannel<Sender>): void {
+  enableHandoff(channel: HandoffChannel): void {
     const { self, access } = this.#dependencies
-    this.#handoff = new Handoff<Sender>(channel, async (message, { from, identity }) => {
+    this.#handoff = new Handoff(channel, async (message, { from, identity }) => {
       // Reject handoffs while draining, because this node could not pass the message on.
       if (this.#isDraining) throw new NodosumError('ERR_NODOSUM_PEER_DRAINING', 'node is draining')
       const received = parseStoredCall(message.envelope)
@@ -254,7 +252,8 @@ export class NodeStore {
     const { self, options, scheduler, logger, audit, codec, random } = this.#dependencies
     const { lastResort, workerStatus, countingNode, onlyEnqueues, onJobEvent } = this.#dependencies
     const openStore = this.#dependencies.openStore ?? this.openVolatileStore
-    if (openStore === null) throw noStore()
+    if (openStore === null)
+      throw invalid("guarantee: 'at-least-once' requires a store: set dataDirectory or store")
     const [store, pauses] = [acceptStore(await openStore()), new Pauses()]
     // Before the first claim, which a wake-up can cause sooner than a poll.
     await pauses.read(store.shared).catch(async (error: unknown) => {
@@ -297,10 +296,6 @@ export class NodeStore {
       })
     }
   }
-}
-
-function noStore(): NodosumError {
-  return invalid("guarantee: 'at-least-once' requires a store: set dataDirectory or store")
 }
 
 /**

@@ -80,7 +80,7 @@ export class StoreQueries {
       report: (application) => outbox.jobReport(application, (this.peers()[0] ?? self) >= self),
       ownCount: (ageMaxMs) => outbox.counter.own(ageMaxMs),
       savedActivity: (application) => outbox.monitor.saved.report(application),
-      queueOf: (letter) => outbox.queueOfLetter(letter),
+      queueOf: outbox.completer.queueOfLetter,
       handoffInFlight: () => outbox.handoffInFlight,
       betweenHandoffs: (write) => outbox.turns.change(write),
       settleClaim: ({ application, worker = self }) =>

@@ -7,7 +7,7 @@ import {
   described,
 } from '@nodosum/kernel/options/internal'
 import { handlerOptions, integer, jobOptions } from '@nodosum/messaging/internal'
-import { ambiguityOf } from './ambiguous-timing.ts'
+import { ambiguityOf } from './cron.ts'
 import type { JobContext, RetryOptions, ScheduleJobs } from './ports.ts'
 import { describeTiming, type Timing, ticksOf } from './timing.ts'
 

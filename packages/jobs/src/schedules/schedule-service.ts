@@ -1,13 +1,17 @@
-import { type HealthCheck, NodosumError } from '@nodosum/kernel'
+import { type Clock, type HealthCheck, type HealthProblem, NodosumError } from '@nodosum/kernel'
 import {
+  formatAge,
   healthCheck,
   newAbortController,
   type ScheduleStatus,
   type Schedules,
   schedulePrefix,
+  wallTimeOf,
 } from '@nodosum/kernel/internal'
 import { checkFunction, described } from '@nodosum/kernel/options/internal'
+import { failingHandlerTitle } from '@nodosum/messaging/internal'
 import { invalid } from '../job-errors.ts'
+import { failingJobsTitle } from '../problem-titles.ts'
 import {
   parseDefinition,
   type ScheduleContext,
@@ -16,7 +20,6 @@ import {
 } from './definition.ts'
 import { Planner } from './planner.ts'
 import type { ScheduleDependencies } from './ports.ts'
-import { type DeclaredSchedule, scheduleProblem } from './schedule-health.ts'
 import { clockSkewMaxMs, jobIdOf, type State, StateRegister, unfinishedMax } from './state.ts'
 import { TickRunner } from './tick-runner.ts'
 import { ticksOf } from './timing.ts'
@@ -153,9 +156,40 @@ export class ScheduleService implements Schedules {
     for (const { nodeId, applications } of this.#dependencies.members()) {
       for (const application of applications.filter((id) => id.startsWith(schedulePrefix))) {
         const name = application.slice(schedulePrefix.length)
-        declared.set(name, [...(declared.get(name) ?? []), nodeId])
+        declared.getOrInsert(name, []).push(nodeId)
       }
     }
     return declared
   }
+}
+
+/** This node's parts of one schedule. Another node may plan it, or run its ticks. */
+interface DeclaredSchedule {
+  readonly planner: Planner
+  readonly runner: TickRunner
+}
+
+function scheduleProblem(
+  name: string,
+  { planner: { problem }, runner: { stuckSinceMs } }: DeclaredSchedule,
+  clock: Clock,
+): HealthProblem | null {
+  const subject = { kind: 'schedule', name } as const
+  const lateTitle = `Schedule ${name} is failing or late`
+  if (stuckSinceMs !== null) {
+    return {
+      title: `Schedule ${name} is stuck`,
+      detail: `a run of ${name} has taken ${formatAge(clock.nowMs() - stuckSinceMs)} on this node`,
+      remedy:
+        'Stop its job in the dashboard, which skips this tick, and set handlerTimeoutMs. If it needs this long, declare expectedDurationMs.',
+      sinceMs: wallTimeOf(clock, stuckSinceMs),
+      subject,
+      explains: [lateTitle],
+    }
+  }
+  if (problem === null) return null
+  const remedy = 'Find its last error and its unfinished jobs with "nodosum schedules list".'
+  const queue = schedulePrefix + name
+  const explains = [failingJobsTitle(queue), failingHandlerTitle(queue, null)]
+  return { title: lateTitle, detail: problem, remedy, subject, explains }
 }

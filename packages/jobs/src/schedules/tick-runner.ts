@@ -1,10 +1,9 @@
 import { type AbortSignal, isNodosumError, NodosumError } from '@nodosum/kernel'
-import { isTransient, sleep, stuckAfterMs } from '@nodosum/kernel/internal'
+import { isTransient, newAbortController, sleep, stuckAfterMs } from '@nodosum/kernel/internal'
 import { withLinkedSignal } from '@nodosum/kernel/node/internal'
 import type { Definition, ScheduleContext } from './definition.ts'
 import type { JobContext, ScheduleDependencies, ScheduleLease } from './ports.ts'
 import { finish, jobIdOf, mayRun, StateRegister, type Tick } from './state.ts'
-import { aborted, isRevocation, TickLock } from './tick-lock.ts'
 
 const retryDelayMs = 250
 
@@ -159,4 +158,55 @@ function tickOf(name: string, payload: unknown, { messageId }: JobContext): Tick
   if (Number.isInteger(tick) && jobIdOf(name, tick) === messageId) return tick
   const message = `this message is not a tick of schedule ${name}; use node.schedules.trigger(name)`
   throw new NodosumError('ERR_NODOSUM_PAYLOAD_INVALID', message)
+}
+
+/**
+ * The lock of a running tick. Its lease is much shorter than a job's, and a blocked event loop is enough to lose
+ * it. So the handler continues while the lock is acquired again.
+ */
+class TickLock {
+  readonly #lost = newAbortController()
+  readonly #released = newAbortController()
+  readonly #acquire: (signal: AbortSignal) => Promise<ScheduleLease>
+  #lease: ScheduleLease
+
+  constructor(lease: ScheduleLease, acquire: (signal: AbortSignal) => Promise<ScheduleLease>) {
+    this.#lease = lease
+    this.#acquire = acquire
+    void this.#keep().catch((error: unknown) => {
+      if (!this.#released.signal.aborted) this.#lost.abort(error)
+    })
+  }
+
+  /** Aborts with the error of `acquire`, or when an operator revokes the lock. */
+  get signal(): AbortSignal {
+    return this.#lost.signal
+  }
+
+  release(): Promise<void> {
+    this.#released.abort()
+    return this.#lease.release()
+  }
+
+  async #keep(): Promise<void> {
+    const { signal } = this.#released
+    while (!signal.aborted) {
+      await aborted(this.#lease.signal)
+      if (signal.aborted) return
+      if (isRevocation(this.#lease.signal.reason)) throw this.#lease.signal.reason
+      this.#lease = await this.#acquire(signal)
+    }
+    await this.#lease.release()
+  }
+}
+
+function isRevocation(reason: unknown): boolean {
+  return isNodosumError(reason, 'ERR_NODOSUM_LOCK_LOST') && reason.details.isRevoked === true
+}
+
+function aborted(signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    if (signal.aborted) resolve()
+    else signal.addEventListener('abort', () => resolve(), { once: true })
+  })
 }

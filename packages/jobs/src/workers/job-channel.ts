@@ -118,6 +118,11 @@ export function sendWake(channel: JobChannel, wake: Wake): void {
   }
 }
 
+/** Tells a worker that the ending of a job's attempt is stored, so that it forgets the attempt. */
+export function sendSettled(channel: JobChannel, to: NodeId, id: string, timeoutMs: number): void {
+  channel.request(to, { kind: 'settled', id }, { timeoutMs }).catch(() => undefined)
+}
+
 /** Passes a node's messages to itself directly, which saves a job from its own store two round trips. */
 export function withLoopback(
   remote: JobChannel,

@@ -8,7 +8,7 @@ import {
 import { BoundedMap, type TableSizes } from '@nodosum/kernel/internal'
 import { membersOf } from '@nodosum/messaging/internal'
 import type { Located } from '../engine/workers.ts'
-import type { Host } from './job-channel.ts'
+import { type Host, sendSettled } from './job-channel.ts'
 
 const batchMax = 256
 const timeoutMs = 1_000
@@ -84,7 +84,7 @@ export class JobLocator {
   }
 
   async #lookUp(application: ApplicationId, lookups: readonly Lookup[]): Promise<void> {
-    const { directory, storePeers } = this.#dependencies
+    const { directory, storePeers, channel } = this.#dependencies
     const peers = storePeers()
     const nodes = [...new Set([...membersOf(directory, application), ...peers])]
     const jobs = lookups.map(
@@ -102,7 +102,7 @@ export class JobLocator {
       else if (worker !== undefined)
         resolve({
           attach: () => this.#attach(worker, application, id),
-          settled: () => this.#settled(worker, id),
+          settled: () => sendSettled(channel, worker, id, timeoutMs),
         })
       else if (replies.includes(null)) resolve('unknown')
       else {
@@ -136,12 +136,6 @@ export class JobLocator {
       const mayBeAlive = directory.members !== undefined && directory.isPresent(node)
       return mayBeAlive && lastMs - sinceMs < silenceMaxMs ? null : { found: [], held: [] }
     }
-  }
-
-  #settled(worker: NodeId, id: string): void {
-    this.#dependencies.channel
-      .request(worker, { kind: 'settled', id }, { timeoutMs })
-      .catch(() => undefined)
   }
 
   async #attach(worker: NodeId, application: ApplicationId, id: string): Promise<void> {

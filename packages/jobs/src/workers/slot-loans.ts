@@ -43,12 +43,11 @@ export class SlotLoans {
   add(sender: NodeId | null, { ids, priority }: BorrowRequest, nowMs: number): void {
     this.expire(nowMs)
     const untilMs = nowMs + keptMs
-    const borrower = this.#borrowers.get(sender) ?? {
+    const borrower = this.#borrowers.getOrInsert(sender, {
       ids: new Map<string, number>(),
       priorityMin: priority,
       priorityUntilMs: untilMs,
-    }
-    this.#borrowers.set(sender, borrower)
+    })
     for (const given of ids) {
       const id = String(given).slice(0, 64)
       borrower.ids.delete(id)

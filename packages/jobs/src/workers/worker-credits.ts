@@ -1,7 +1,7 @@
 import { type ApplicationId, isNodosumError, type NodeId, type TimerHandle } from '@nodosum/kernel'
 import { RollingCounts } from '@nodosum/kernel/internal'
 import type { Slot } from '../engine/workers.ts'
-import { type Host, heartbeatMs, type Want } from './job-channel.ts'
+import { type Host, heartbeatMs, sendSettled, type Want } from './job-channel.ts'
 
 /** A busy sender keeps unused slots this long, which saves its next jobs a round trip and a write. */
 const lingerMs = 10
@@ -158,9 +158,7 @@ export class WorkerCredits {
   }
 
   settled(id: string): void {
-    this.#dependencies.channel
-      .request(this.node, { kind: 'settled', id }, { timeoutMs: settledTimeoutMs })
-      .catch(() => undefined)
+    sendSettled(this.#dependencies.channel, this.node, id, settledTimeoutMs)
   }
 
   /** The worker forgets its reservations with the session, and may come back with other access rules. */

@@ -19,6 +19,8 @@ async function setUp() {
   const attempt = ({ signal }: AbortController) =>
     new JobSteps(job.id, {
       ...{ store, codec, signal, scheduler: simulatedScheduler() },
+      attempt: 1,
+      isInterruption: () => false,
       checkpoint: () => signal.throwIfAborted(),
     })
   const controller = new AbortController()

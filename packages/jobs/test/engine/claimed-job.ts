@@ -64,7 +64,7 @@ export async function claimedJob({
     workers,
     ...time,
     ...{ state, logger, onDeadLetter, random: noJitter },
-    lease: new Lease(store, scheduler, nowMs, state.reportError),
+    lease: new Lease({ store, scheduler, nowMs, onError: state.reportError }),
     poller: { claimer: () => claimer, placed } as unknown as Poller,
   }
   return {

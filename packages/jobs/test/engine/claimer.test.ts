@@ -84,7 +84,7 @@ async function claiming(given: Partial<World> = {}) {
   const dependencies = {
     ...{ store, scheduler, state, nowMs, dispatch, workers: { open } },
     options: { ...defaults, deliveringMax: world.deliveringMax },
-    lease: new Lease(store, scheduler, nowMs, state.reportError),
+    lease: new Lease({ store, scheduler, nowMs, onError: state.reportError }),
     self: 'worker-1',
     onlyEnqueues: () => world.onlyEnqueues,
   }

@@ -19,7 +19,7 @@ function leasing(overrides: Partial<MessageStore> = {}) {
     ...overrides,
   } as MessageStore
   const onError = vi.fn()
-  const lease = new Lease(store, scheduler, nowMs, onError)
+  const lease = new Lease({ store, scheduler, nowMs, onError })
   const runFor = (ms: number, held = message) => void lease.renewDuring(held, sleep(scheduler, ms))
   return { lease, scheduler, advance, renew, settle, onError, runFor }
 }
