@@ -9,9 +9,9 @@ import {
   outgrowsDefaultSlots,
   storeHealth,
 } from '../stats/health.ts'
+import { SavedActivity } from '../stats/job-activity.ts'
 import type { QueueProgress } from '../stats/job-stats.ts'
 import { PostponedJobs } from '../stats/postponed-jobs.ts'
-import { SavedActivity } from '../stats/saved-activity.ts'
 import { VacuumWatch } from '../stats/vacuum-watch.ts'
 import { toleratedWaitMs, WaitCauses } from '../stats/wait-causes.ts'
 import type { OutboxState } from './outbox-state.ts'

@@ -18,7 +18,7 @@ import {
 import { isVerb, type QueryFrame } from '../queries/query-table.ts'
 import type { ControlRequest } from '../queries/queue-control.ts'
 import type { ResultRequest } from '../waiters/job-reporter.ts'
-import type { WatchRequest } from '../waiters/job-watches.ts'
+import type { WatchRequest } from '../waiters/job-watchers.ts'
 import { isolationMax, type JobMessage, sendWake, type Want } from '../workers/job-channel.ts'
 import type { LocateReply, LocateRequest } from '../workers/job-locator.ts'
 import type { WorkerReport } from '../workers/leaving-workers.ts'

@@ -5,11 +5,11 @@ import { batchesOf, reviveLetters } from '../records/revive-letters.ts'
 import { withoutUndone } from '../records/undone-job.ts'
 import { removeDeadLetters } from '../store/any-store.ts'
 import { changeJobs } from './change-job.ts'
+import { locateInDoubt, shownJob } from './find-job.ts'
 import { type Approval, authorizeJob } from './job-access.ts'
 import { isMatch, readRows, type Scan, scanPageSize } from './job-scan.ts'
 import type { QueryContext } from './query-context.ts'
 import { type CurrentOptions, refreshJob } from './refresh-options.ts'
-import { locateInDoubt, shownJob } from './shown-job.ts'
 
 export interface BulkRequest extends Scan {
   readonly verb: 'retryAll' | 'cancelAll' | 'purgeDead'

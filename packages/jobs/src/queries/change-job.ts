@@ -6,11 +6,10 @@ import { finishedStatus } from '../records/job-status.ts'
 import { outcomeRecord } from '../records/kept-job.ts'
 import { runOf } from '../records/stored-schedule.ts'
 import { changePending, findPending, withPayloads } from '../store/any-store.ts'
-import { isOf, rowOf } from './find-job.ts'
+import { isOf, locateInDoubt, rowOf, shownJob } from './find-job.ts'
 import { type Approval, authorizeJob } from './job-access.ts'
 import type { JobAddress } from './job-arguments.ts'
 import type { QueryContext } from './query-context.ts'
-import { locateInDoubt, shownJob } from './shown-job.ts'
 
 export interface JobChange extends JobAddress {
   readonly verb: 'cancel' | 'cancelMessage' | 'reschedule' | 'rescheduleMessage'

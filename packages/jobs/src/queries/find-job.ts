@@ -1,18 +1,28 @@
-/** Looks up a job's status in this node's store. */
-
-import type { DeadLetter, StoredJob } from '@nodosum/kernel'
+/** Looks up one job in this node's store, and turns its row into what a caller sees. */
+import { type DeadLetter, NodosumError, type StoredJob } from '@nodosum/kernel'
+import type { EncodedPayload } from '@nodosum/kernel/codec'
 import type { Job, JobLabels } from '@nodosum/kernel/internal'
+import { isInDoubt } from '../engine/retry-policy.ts'
+import type { Located } from '../engine/workers.ts'
 import { isGeneratedId, replacedIdOf, uniqueKeyIn, uniqueKeyOf } from '../records/job-ids.ts'
-import { type EncodedStatus, labelsOf, type Progress } from '../records/job-status.ts'
-import { outcomeIn } from '../store/any-store.ts'
+import { type EncodedStatus, jobOf, labelsOf, type Progress } from '../records/job-status.ts'
+import { bytesOf } from '../records/job-values.ts'
+import { openedValue } from '../records/kept-job.ts'
+import { outcomeIn, withPayloads } from '../store/any-store.ts'
 import type { FoundJob } from '../waiters/job-waiters.ts'
 import { authorizeJob } from './job-access.ts'
 import type { JobAddress } from './job-arguments.ts'
 import type { QueryContext } from './query-context.ts'
 import { readSnapshot } from './result-reads.ts'
-import { locateInDoubt, shownJob } from './shown-job.ts'
 
 type PlacedStatus = Omit<FoundJob, 'isShared'>
+
+/** It travels apart from the status, whose result may fill a reply. A job that is kept without `keepPayload` has none. */
+export interface FoundPayload {
+  readonly payload?: EncodedPayload
+}
+
+const first = { after: 0, limit: 1 }
 
 /** Looks up an unfinished or dead job by its message id. */
 export async function getJob(
@@ -27,8 +37,8 @@ export async function rowOf(
   messageId: string,
   { store, nowMs }: QueryContext,
 ): Promise<StoredJob | DeadLetter | undefined> {
-  const [id, page] = [String(messageId), { after: 0, limit: 1 }]
-  return (await store.jobs({ id, nowMs }, page))[0] ?? (await store.deadLetters({ id }, page))[0]
+  const id = String(messageId)
+  return (await store.jobs({ id, nowMs }, first))[0] ?? (await store.deadLetters({ id }, first))[0]
 }
 
 /** Like `getJob`, but also by the caller's own id, and for a job that has finished. */
@@ -114,4 +124,49 @@ async function statusOf(id: string, context: QueryContext): Promise<PlacedStatus
     position: job.position,
     finishedMs: 'diedMs' in job ? job.diedMs : null,
   }
+}
+
+/** Takes a message id, and reads in the order in which a job moves. @throws `PAYLOAD_KEY_MISSING` */
+export async function findPayload(
+  { id }: JobAddress,
+  context: QueryContext,
+): Promise<FoundPayload | null> {
+  const { store, nowMs, transaction, parseEnvelope } = context
+  const found = (row: StoredJob | DeadLetter, bytes: Uint8Array): FoundPayload => {
+    authorizeJob(shownJob(row, context), context)
+    return { payload: { bytes, cbor: parseEnvelope(row.envelope)?.cbor ?? false } }
+  }
+  // Only the transaction sees a job that it has enqueued.
+  const [own] = transaction === undefined ? [] : await withPayloads(store, [id], transaction)
+  const [job] = own?.payload ? [own] : await store.jobs({ id, nowMs, withPayload: true }, first)
+  if (job?.payload) return found(job, job.payload)
+  const [letter] = await store.deadLetters({ id }, first)
+  const bytes = letter && (await store.payloadOf(letter.position, id))
+  if (letter && bytes) return found(letter, bytes)
+  const records = await store.records.lists.read([id], ['outcome', 'payload'])
+  const [outcome, payload] = ['outcome', 'payload'].map((wanted) =>
+    records.find(({ name, expiresMs }) => name === wanted && expiresMs > nowMs),
+  )
+  if (outcome === undefined) return null
+  authorizeJob(JSON.parse(openedValue(outcome)) as EncodedStatus, context)
+  const text = payload && openedValue(payload)
+  return text ? { payload: { bytes: bytesOf(text), cbor: text[0] === 'c' } } : {}
+}
+
+export function shownJob(stored: StoredJob | DeadLetter, context: QueryContext): Job {
+  const job = jobOf(stored, context.parseEnvelope(stored.envelope), context.self)
+  return job.state === 'running' ? { ...job, ...context.attemptOf(stored.id) } : job
+}
+
+/** After its sender has left, a running job waits in the store until its next holder has found it. */
+export async function locateInDoubt(
+  stored: StoredJob | DeadLetter,
+  verb: string,
+  context: QueryContext,
+): Promise<Located> {
+  const mayBeRunning = 'state' in stored && stored.state !== 'running' && isInDoubt(stored.failures)
+  const located = mayBeRunning ? await context.locate(stored) : 'gone'
+  if (located !== 'unknown' || verb === 'get') return located
+  const message = `cannot ${verb} ${stored.id}: a worker that may be running it has not responded; try again`
+  throw new NodosumError('ERR_NODOSUM_REQUEST_TIMEOUT', message)
 }

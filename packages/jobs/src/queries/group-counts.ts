@@ -93,14 +93,10 @@ export async function countPage(request: CountRequest, context: QueryContext): P
   const groups = Map.groupBy(permitted, ({ group }) => group ?? null)
   return {
     groups: [...groups].map(([group, { length }]) => [group, length]),
-    idsByGroup: [...groups.values()].map(idsOf),
+    idsByGroup: [...groups.values()].map((all) => all.map(({ messageId }) => messageId)),
     isPartial: readable.length < rows.length || permitted.length < jobs.length,
     last,
   }
-}
-
-function idsOf(jobs: readonly { readonly messageId: string }[]): string[] {
-  return jobs.map(({ messageId }) => messageId)
 }
 
 /** Adds ids to those that a count has seen, and returns how many of them it had already. */
@@ -137,15 +133,16 @@ export async function countGroups(
   const sums = new Map<string | null, number>()
   const seen = new Set<string>()
   let isPartial = false
-  const add = (page: CountPage): void => {
-    for (const [index, [group, count]] of (page.groups ?? []).entries())
-      sums.set(group, (sums.get(group) ?? 0) + count - repeatsIn(seen, page.idsByGroup?.[index]))
-    isPartial ||= page.isPartial === true
-  }
   for (const ask of stores)
     for (const state of states)
-      for await (const page of pages(ask, { verb: 'countGroups', ...scan, state }, pagesMax))
-        add(page)
+      for await (const page of pages(ask, { verb: 'countGroups', ...scan, state }, pagesMax)) {
+        for (const [index, [group, count]] of (page.groups ?? []).entries())
+          sums.set(
+            group,
+            (sums.get(group) ?? 0) + count - repeatsIn(seen, page.idsByGroup?.[index]),
+          )
+        isPartial ||= page.isPartial === true
+      }
   const groups = [...sums]
     .map(([group, count]) => ({ group, count }))
     .sort((one, other) => other.count - one.count)

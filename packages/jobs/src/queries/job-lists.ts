@@ -12,12 +12,10 @@ import type { ListedJob } from '../records/job-status.ts'
 import { type AskStore, countGroups, countStates, repeatsIn } from './group-counts.ts'
 import type { JobCountOptions, JobList, JobPageOptions, Jobs } from './job-api.ts'
 import { applicationOption, queueOptions } from './job-arguments.ts'
-import { selectionOf, selectionOptions } from './job-selection.ts'
-import { type AskKept, mergeKept } from './kept-pages.ts'
-import type { KeptCount, KeptCountPage } from './kept-requests.ts'
-import { type ListRequest, receivedJob, type StoredJobPage } from './list-jobs.ts'
-import { type AskNewest, mergeNewest, parseCursor } from './newest-pages.ts'
-import { sourceStates } from './newest-requests.ts'
+import { type Selection, selectionOf, selectionOptions } from './job-scan.ts'
+import { type AskKept, type KeptCount, type KeptCountPage, mergeKept } from './kept-requests.ts'
+import { receivedJob, type SentJob, type StoredJobPage } from './list-jobs.ts'
+import { type AskNewest, mergeNewest, parseCursor, sourceStates } from './newest-requests.ts'
 import type { JobQuery } from './query-table.ts'
 import type { FoundStore, StoreFinder } from './store-finder.ts'
 
@@ -78,10 +76,13 @@ export type ListedStores = Pick<StoreFinder, 'all' | 'ask'>
 export class JobLists {
   readonly #dependencies: JobListsDependencies
   readonly #stores: ListedStores
+  /** Where a page ends early. */
+  readonly #bounds: Readonly<Record<'scansMax' | 'bytesMax', number>>
 
   constructor(dependencies: JobListsDependencies, stores: ListedStores) {
     this.#dependencies = dependencies
     this.#stores = stores
+    this.#bounds = { scansMax: dependencies.scansMax ?? Infinity, bytesMax: pagePayloadBytesMax }
   }
 
   async count(filter: JobCountOptions = {}): Promise<readonly JobCounts[]> {
@@ -144,12 +145,18 @@ export class JobLists {
     if (page?.state === 'completed' || page?.state === 'cancelled')
       return await this.#listKept(page, page.state)
     checkCallOptions('jobs.list(page)', page, pendingOptions)
-    const { method, limit = 100 } = page
+    const {
+      application,
+      method,
+      state,
+      withPayloads,
+      limit = 100,
+    } = page as JobListOptions<JobState>
     const { probeTimeoutMs, payloadBytesMax } = this.#dependencies
-    const request = listRequest(page as JobListOptions<JobState>, payloadBytesMax)
-    const isFiltered = method !== undefined || request.selection !== undefined
-    let { scansMax: scansLeft = Number.POSITIVE_INFINITY } = this.#dependencies
-    let bytesLeft = pagePayloadBytesMax
+    const selection = givenSelection(page)
+    const request = { application, method, state, selection, withPayloads, payloadBytesMax }
+    const isFiltered = method !== undefined || selection !== undefined
+    let { scansMax: scansLeft, bytesMax: bytesLeft } = this.#bounds
     const [, position, first = ''] = cursor.exec(page.after ?? '') ?? []
     const jobs: ListedJob[] = []
     // While a job is handed off, two stores have it.
@@ -160,7 +167,8 @@ export class JobLists {
       for (let after: number | null = store.id === first ? Number(position) : 0; after !== null;) {
         if (jobs.length === limit || scansLeft === 0 || bytesLeft <= 0)
           return { jobs, next: `${after}:${store.id}`, ...restriction }
-        const part = await this.#listPart(store, { ...request, after, limit: limit - jobs.length })
+        const query = { verb: 'list', ...request, after, limit: limit - jobs.length } as const
+        const part = await this.#listPart(store, query)
         if (part === null) break
         if (part.isRestricted) restriction = { isRestricted: true }
         for (const job of part.jobs)
@@ -176,28 +184,17 @@ export class JobLists {
 
   async #listNewest(page: JobPageOptions): Promise<JobList> {
     checkCallOptions('jobs.list(page)', page, newestOptions)
-    const {
-      probeTimeoutMs,
-      payloadBytesMax,
-      scansMax = Number.POSITIVE_INFINITY,
-    } = this.#dependencies
+    const { probeTimeoutMs, payloadBytesMax } = this.#dependencies
     const { state = sourceStates.pending, withPayloads, limit = 100, after } = page
-    const { application, method, selection } = listRequest(
-      { ...page, state: undefined },
-      payloadBytesMax,
-    )
-    const filter = { states: [state].flat(), application, method, selection }
+    const { application, method } = page
+    const filter = { states: [state].flat(), application, method, selection: givenSelection(page) }
     const stores = await this.#stores.all(probeTimeoutMs)
     const { jobs, next, isRestricted } = await mergeNewest(
       new Map(stores.map((store) => [store.id, this.#reader(store)])),
       { verb: 'listNewest', ...filter, limit, withPayloads, payloadBytesMax },
-      { after, scansMax, bytesMax: pagePayloadBytesMax },
+      { after, ...this.#bounds },
     )
-    return {
-      jobs: jobs.map((job) => receivedJob(job, this.#dependencies)),
-      next,
-      ...(isRestricted && { isRestricted }),
-    }
+    return this.#received(jobs, next, isRestricted)
   }
 
   /** Lists one state after another, each in its own order. */
@@ -249,23 +246,24 @@ export class JobLists {
   async #listKept(page: JobPageOptions, state: KeptState): Promise<JobList> {
     checkCallOptions('jobs.list(page)', page, keptOptions)
     const { application, method, withPayloads, limit = 100, after: before } = page
-    const {
-      probeTimeoutMs,
-      payloadBytesMax = Number.MAX_SAFE_INTEGER,
-      scansMax = Number.POSITIVE_INFINITY,
-    } = this.#dependencies
+    const { probeTimeoutMs, payloadBytesMax = Number.MAX_SAFE_INTEGER } = this.#dependencies
     const stores = (await this.#stores.all(probeTimeoutMs)).map((store) => this.#reader(store))
     const scan = { application, method, state, before, selection: selectionOf(page) }
     const { jobs, last, isRestricted } = await mergeKept(
       stores,
       { verb: 'listKept', ...scan, limit, payloadBytesMax: withPayloads ? payloadBytesMax : -1 },
-      { scansMax, bytesMax: pagePayloadBytesMax },
+      this.#bounds,
     )
-    return {
-      jobs: jobs.map((job) => receivedJob(job, this.#dependencies)),
-      next: last,
-      ...(isRestricted && { isRestricted }),
-    }
+    return this.#received(jobs, last, isRestricted)
+  }
+
+  #received(
+    sent: readonly SentJob<ListedJob['state']>[],
+    next: string | null,
+    isRestricted: boolean,
+  ): JobList {
+    const jobs = sent.map((job) => receivedJob(job, this.#dependencies))
+    return { jobs, next, ...(isRestricted && { isRestricted }) }
   }
 
   /** A store that has been skipped is not asked again. */
@@ -295,12 +293,7 @@ export class JobLists {
   }
 }
 
-function listRequest(
-  page: JobListOptions<JobState>,
-  payloadBytesMax: number | undefined,
-): Omit<ListRequest, 'after' | 'limit'> {
-  const { application, method, state, withPayloads } = page
-  const given = selectionOf(page)
-  const selection = Object.values(given).some((value) => value !== undefined) ? given : undefined
-  return { verb: 'list', application, method, state, selection, withPayloads, payloadBytesMax }
+function givenSelection(page: JobPageOptions): Selection | undefined {
+  const selection = selectionOf(page)
+  return Object.values(selection).some((value) => value !== undefined) ? selection : undefined
 }

@@ -20,14 +20,18 @@ import { decodeResult } from '../records/job-results.ts'
 import type { JobStatus } from '../records/job-status.ts'
 import { decodeValue } from '../records/job-values.ts'
 import type { FoundJob, JobWaiters } from '../waiters/job-waiters.ts'
+import type { FoundPayload } from './find-job.ts'
 import { loggedName } from './job-access.ts'
 import type { InTransaction, JobLookups, QueuedMethod } from './job-api.ts'
 import { addressOf, checkMessageId, dueMsOf, isMethod, type JobAddress } from './job-arguments.ts'
-import type { FoundPayload } from './job-payload.ts'
 import { decoded } from './list-jobs.ts'
 import type { JobQuery } from './query-table.ts'
 import { ResultWait } from './result-wait.ts'
-import { StoredSchedules, type StoredSchedulesDependencies } from './stored-schedules.ts'
+import {
+  StoredSchedules,
+  type StoredSchedulesDependencies,
+  scheduleNames,
+} from './stored-schedules.ts'
 
 const resultOptions: CallOptions = new Map([
   ['signal', callSignal],
@@ -187,12 +191,13 @@ export function jobLookups(dependencies: JobLookupsDependencies): JobLookups {
         schedules.set(method, payload, bound),
       ),
     removeSchedule: (method, id, options) =>
-      withBoundTransaction(producer.binder, options, (bound) =>
-        schedules.remove(method, id, bound),
+      withBoundTransaction(producer.binder, options, async (bound) =>
+        schedules.removeByName(scheduleNames('remove', method, id), bound),
       ),
-    runSchedule: (method, id) => schedules.run(method, id),
-    pauseSchedule: (method, id) => schedules.pause(method, id),
-    resumeSchedule: (method, id) => schedules.resume(method, id),
+    runSchedule: async (method, id) => schedules.runByName(scheduleNames('run', method, id)),
+    pauseSchedule: async (method, id) => schedules.pauseByName(scheduleNames('pause', method, id)),
+    resumeSchedule: async (method, id) =>
+      schedules.resumeByName(scheduleNames('resume', method, id)),
     getSchedule: (...given) => schedules.get(...given),
     listSchedules: (page) => schedules.list(page),
   } as JobLookups

@@ -1,4 +1,6 @@
-/** Reads the unfinished or dead jobs of this node's store in pages, for lists, counts and changes of many jobs. */
+/** Selects the jobs of this node's store, and reads the unfinished or dead ones in pages, for lists, counts and changes of many. */
+
+import { types } from 'node:util'
 import {
   type DeadLetter,
   type JobState,
@@ -6,10 +8,12 @@ import {
   NodosumError,
   type StoredJob,
 } from '@nodosum/kernel'
+import type { JobLabels, JobSelection } from '@nodosum/kernel/internal'
+import type { CallOption, CallOptions } from '@nodosum/kernel/options/internal'
+import { ownIdOption } from '@nodosum/messaging/internal'
 import { jobOf, type ListedJob, labelsOf } from '../records/job-status.ts'
 import { authorizeJob } from './job-access.ts'
 import { checkMessageId } from './job-arguments.ts'
-import { isSelected, type Selection } from './job-selection.ts'
 import type { QueryContext } from './query-context.ts'
 
 export type Row = StoredJob | DeadLetter
@@ -24,6 +28,26 @@ export interface Scan {
 }
 
 export const scanPageSize = 500
+
+/** A `JobSelection` as it is sent to a store's node. */
+export interface Selection extends JobLabels {
+  readonly id?: string | undefined
+  readonly sinceMs?: number | undefined
+  readonly untilMs?: number | undefined
+}
+
+const time: CallOption = {
+  takes: 'a valid Date',
+  accepts: (value) => types.isDate(value) && !Number.isNaN(value.getTime()),
+}
+
+export const selectionOptions: CallOptions = new Map([
+  ['id', ownIdOption],
+  ['group', ownIdOption],
+  ['scheduleId', ownIdOption],
+  ['since', time],
+  ['until', time],
+])
 
 /** The page can have rows that `isMatch` rejects. */
 export async function readRows(
@@ -81,4 +105,22 @@ function undecryptable(row: Row, self: string): NodosumError {
       : 'it is corrupt, so cancel or purge it'
   const message = `cannot decrypt job ${row.id} to compare it with the filter: ${remedy}`
   return new NodosumError('ERR_NODOSUM_PAYLOAD_KEY_MISSING', message)
+}
+
+export function selectionOf({ id, group, scheduleId, since, until }: JobSelection): Selection {
+  return {
+    id: id?.toWellFormed(),
+    group: group?.toWellFormed(),
+    scheduleId: scheduleId?.toWellFormed(),
+    sinceMs: since?.getTime(),
+    untilMs: until?.getTime(),
+  }
+}
+
+export function isSelected(job: ListedJob, selection: Selection): boolean {
+  const { id = job.id, group = job.group, scheduleId = job.scheduleId } = selection
+  const atMs = job.finishedMs ?? job.acceptedMs
+  const { sinceMs = atMs, untilMs = atMs + 1 } = selection
+  const hasNames = id === job.id && group === job.group && scheduleId === job.scheduleId
+  return hasNames && atMs >= sinceMs && atMs < untilMs
 }

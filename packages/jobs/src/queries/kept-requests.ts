@@ -1,5 +1,4 @@
-/** Lists and purges the kept jobs of this node's store, one page per request. */
-
+/** Lists and purges kept jobs: how a store's node answers with one page, and how the caller merges the pages. */
 import { type JobCounts, type JobRecord, type KeptLists, NodosumError } from '@nodosum/kernel'
 import type { JobLabels, KeptState } from '@nodosum/kernel/internal'
 import { withoutStack } from '../engine/retry-policy.ts'
@@ -16,10 +15,10 @@ import {
   tagsOf,
   unlistedOutcomes,
 } from '../records/kept-job.ts'
-import { inTurn } from '../store/cancel-turns.ts'
+import { inTurn } from '../store/any-store.ts'
 import { type Approval, authorizeJob, denialOf } from './job-access.ts'
-import { isSelected, type Selection } from './job-selection.ts'
-import { replyMax, type SentJob } from './list-jobs.ts'
+import { isSelected, type Selection } from './job-scan.ts'
+import { replyLimit, replyMax, type SentJob } from './list-jobs.ts'
 import type { QueryContext } from './query-context.ts'
 import { readOutcomes } from './result-reads.ts'
 
@@ -95,6 +94,8 @@ interface Found extends Pick<KeptPage, 'last'> {
   readonly denied: readonly { readonly application: string; readonly method: string }[]
 }
 
+export type AskKept = (request: KeptListRequest) => Promise<unknown>
+
 export async function listKept(request: KeptListRequest, context: QueryContext): Promise<KeptPage> {
   const { positions: _, ...page } = await readKept(request, context)
   return page
@@ -106,12 +107,7 @@ export async function readKept(
   context: QueryContext,
 ): Promise<KeptPage & { readonly positions: readonly string[] }> {
   const { lists } = context.store.records
-  const found = await readPage(
-    lists,
-    request,
-    Math.max(1, Math.min(replyMax.jobs, request.limit)),
-    context,
-  )
+  const found = await readPage(lists, request, replyLimit(request.limit), context)
   const hasPayload = (job: SentKeptJob): boolean => job.payloadBytes <= request.payloadBytesMax
   const jobs: SentKeptJob[] = []
   let [bytes, last] = [0, found.last]
@@ -125,11 +121,8 @@ export async function readKept(
     }
     jobs.push(job)
   }
-  const payloads = await readByKey(
-    lists,
-    jobs.filter(hasPayload).map(({ messageId }) => messageId),
-    ['payload'],
-  )
+  const ids = jobs.filter(hasPayload).map(({ messageId }) => messageId)
+  const payloads = byKey(ids.length === 0 ? [] : await lists.read(ids, ['payload']))
   const withPayload = (job: SentKeptJob): SentKeptJob => {
     const record = payloads.get(`${job.messageId} payload`)
     const text = record && openedValue(record)
@@ -287,14 +280,6 @@ async function rangeOf(
   return { tags, from: String(starts.sort().at(-1)), before: String(ends.sort()[0]) }
 }
 
-async function readByKey(
-  lists: KeptLists,
-  ids: readonly string[],
-  names: readonly string[],
-): Promise<Map<string, JobRecord>> {
-  return byKey(ids.length === 0 ? [] : await lists.read(ids, names))
-}
-
 function byKey(records: readonly JobRecord[]): Map<string, JobRecord> {
   return new Map(records.map((one) => [`${one.id} ${one.name}`, one]))
 }
@@ -308,5 +293,37 @@ function sentJob({ outcome, labels }: Found['kept'][number], node: string): Sent
     ...(id !== job.messageId && { ownId: id }),
     node,
     failures: job.failures.slice(-1).map(withoutStack),
+  }
+}
+
+/** Merges by time. One position serves as the cursor of all stores. */
+export async function mergeKept(
+  stores: readonly AskKept[],
+  request: KeptListRequest,
+  { scansMax, bytesMax }: Readonly<Record<'scansMax' | 'bytesMax', number>>,
+): Promise<KeptPage> {
+  const at = (job: SentKeptJob): string => positionOf(job.finishedMs, job.messageId)
+  const jobs: SentKeptJob[] = []
+  let [before, isRestricted, bytes] = [request.before, false, 0]
+  for (let scans = 1; ; scans++) {
+    const answers = await Promise.all(stores.map((ask) => ask({ ...request, before })))
+    const pages = answers.filter((page) => page !== null) as KeptPage[]
+    isRestricted ||= pages.some((page) => page.isRestricted)
+    // Below this position, one of the stores has not been read yet.
+    const last =
+      pages
+        .flatMap((page) => page.last ?? [])
+        .sort()
+        .at(-1) ?? null
+    const found = pages.flatMap((page) => page.jobs).filter((job) => at(job) >= (last ?? ''))
+    jobs.push(...found.sort((one, other) => (at(one) < at(other) ? 1 : -1)))
+    if (jobs.length > request.limit) {
+      jobs.length = request.limit
+      return { jobs, isRestricted, last: at(jobs.at(-1) as SentKeptJob) }
+    }
+    bytes += found.reduce((sum, { payload }) => sum + (payload?.bytes.length ?? 0), 0)
+    if (last === null || jobs.length === request.limit || scans >= scansMax || bytes >= bytesMax)
+      return { jobs, isRestricted, last }
+    before = last
   }
 }

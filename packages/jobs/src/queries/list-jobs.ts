@@ -37,12 +37,16 @@ export const inlineBytesMax = 8_192
 
 type RowsRequest = Omit<ListRequest, 'verb' | 'after'>
 
+export function replyLimit(wanted: number): number {
+  return Math.max(1, Math.min(replyMax.jobs, wanted))
+}
+
 export async function listJobs(
   request: ListRequest,
   context: QueryContext,
 ): Promise<StoredJobPage> {
   const { method, selection, withPayloads } = request
-  const limit = Math.max(1, Math.min(replyMax.jobs, request.limit))
+  const limit = replyLimit(request.limit)
   const rowsMax = method === undefined && selection === undefined ? limit : scanPageSize
   const rows = await readRows(request, context, rowsMax, withPayloads ? inlineBytesMax : undefined)
   const { sent, isRestricted, count } = await replyOf(rows, { ...request, limit }, context)

@@ -2,11 +2,10 @@
 import type { AuditAction } from '@nodosum/kernel/internal'
 import { type BulkRequest, changeAll } from './change-all.ts'
 import { changeByAddress, changeByMessageId, type JobChange, stopJob } from './change-job.ts'
-import { findJob, getJob } from './find-job.ts'
+import { findJob, findPayload, getJob } from './find-job.ts'
 import { type CountRequest, countPage } from './group-counts.ts'
 import { type Approval, authorizeChange, authorizeJob, writeAudit } from './job-access.ts'
 import type { JobAddress } from './job-arguments.ts'
-import { findPayload } from './job-payload.ts'
 import {
   countKept,
   type KeptCountRequest,

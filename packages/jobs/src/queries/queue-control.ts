@@ -20,8 +20,8 @@ import { authorizeJob, loggedName, writeAudit } from './job-access.ts'
 import type { JobQueue, Jobs, QueuedMethod } from './job-api.ts'
 import { addressOf, checkMessageId, isMethod, type QueueNames, queueOf } from './job-arguments.ts'
 import type { JobLookupsDependencies } from './job-lookups.ts'
-import { selectionOf, selectionOptions } from './job-selection.ts'
-import { purgePages } from './kept-pages.ts'
+import { selectionOf, selectionOptions } from './job-scan.ts'
+import type { PurgeAnswer, PurgeRequest } from './kept-requests.ts'
 import type { QueryContext } from './query-context.ts'
 import { type CurrentOptions, currentOptionsOf } from './refresh-options.ts'
 import { StoreFinder, type StoreFinderDependencies } from './store-finder.ts'
@@ -154,7 +154,7 @@ export class QueueControl {
   }
 
   async purge(...[queue, options = {}]: Parameters<Jobs['purge']>): Promise<number> {
-    const { authorize, scheduler, timeoutMs } = this.#dependencies
+    const { authorize, scheduler } = this.#dependencies
     const call = 'jobs.purge(queue, options)'
     const names = queueOf(call, queue)
     checkCallOptions(call, options, purgeOptions)
@@ -164,17 +164,26 @@ export class QueueControl {
     const [{ application, method }, { state, dryRun = false }] = [names, options]
     if (!dryRun) authorize(`purge ${application}`)
     const request = { application, method, dryRun, selection: selectionOf(options) }
-    let total = 0
-    if (state === 'dead')
-      total = await this.#changePages({ verb: 'purgeDead', ...request }, [state], scheduler.nowMs())
-    else
-      for (const store of await this.#stores.all())
-        total += await purgePages((page) => this.#stores.ask(store, page, timeoutMs), {
-          verb: 'purge',
-          state,
-          ...request,
-        })
+    const total = await (state === 'dead'
+      ? this.#changePages({ verb: 'purgeDead', ...request }, [state], scheduler.nowMs())
+      : this.#purgePages({ verb: 'purge', state, ...request }))
     if (total === 0) await this.#checkName(call, names)
+    return total
+  }
+
+  /** It goes back in time, so the jobs that finish meanwhile cannot keep it from ending. */
+  async #purgePages(request: Omit<PurgeRequest, 'before'>): Promise<number> {
+    const { timeoutMs } = this.#dependencies
+    let total = 0
+    for (const store of await this.#stores.all()) {
+      let before: string | undefined
+      do {
+        const page: PurgeRequest = { ...request, before }
+        const answer = (await this.#stores.ask(store, page, timeoutMs)) as PurgeAnswer | null
+        total += answer?.count ?? 0
+        before = answer?.last ?? undefined
+      } while (before !== undefined)
+    }
     return total
   }
 

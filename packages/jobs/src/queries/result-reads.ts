@@ -63,13 +63,10 @@ interface StoreReads {
 const storeReads = new WeakMap<MessageStore, StoreReads>()
 
 function readsOf({ store, resultBytesMax }: QueryContext): StoreReads {
-  let reads = storeReads.get(store)
-  if (reads === undefined) {
+  return storeReads.getOrInsertComputed(store, () => {
     const sizes = new ResultSizes(resultBytesMax)
-    reads = { sizes, lookups: new ReadQueue(sizes.readsMax), pages: new ReadQueue(sizes.readsMax) }
-    storeReads.set(store, reads)
-  }
-  return reads
+    return { sizes, lookups: new ReadQueue(sizes.readsMax), pages: new ReadQueue(sizes.readsMax) }
+  })
 }
 
 export function readSnapshot(id: string, context: QueryContext): Promise<JobSnapshot> {

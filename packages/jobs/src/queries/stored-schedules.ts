@@ -1,4 +1,10 @@
-import { newBootId, type Random, type ScheduleRow, type SharedJobs } from '@nodosum/kernel'
+import {
+  newBootId,
+  type Random,
+  type ScheduleRow,
+  type SharedJobs,
+  type StoredRun,
+} from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 import { asciiJson, type StoredSchedule } from '@nodosum/kernel/internal'
 import { type CallOptions, checkCallOptions } from '@nodosum/kernel/options/internal'
@@ -13,6 +19,7 @@ import type { Producer } from '../enqueue/enqueue-calls.ts'
 import { jobOfSchedule, jobOfTick } from '../enqueue/job-template.ts'
 import { type JobRow, storeJobs } from '../enqueue/store-jobs.ts'
 import { invalid } from '../job-errors.ts'
+import type { EncodedStatus } from '../records/job-status.ts'
 import { decodeValue, encodeValue } from '../records/job-values.ts'
 import type { StoredCall } from '../records/stored-call.ts'
 import {
@@ -27,7 +34,6 @@ import { requireShared } from '../store/require-shared.ts'
 import { authorizeJob, authorizeSend, denialOf, writeAudit } from './job-access.ts'
 import type { InTransaction, JobLookups, QueuedMethod, StoredScheduleOptions } from './job-api.ts'
 import { addressOf, queueOptions } from './job-arguments.ts'
-import { lastRunsOf } from './last-runs.ts'
 import type { QueryContext } from './query-context.ts'
 
 const yearMs = 31_536_000_000
@@ -58,11 +64,15 @@ const pageOptions: CallOptions = new Map([
   ],
 ])
 
-const runCall = 'jobs.runSchedule(method, id)'
-const pauseCall = 'jobs.pauseSchedule(method, id)'
-const resumeCall = 'jobs.resumeSchedule(method, id)'
-const removeCall = 'jobs.removeSchedule(method, id, options)'
+const scheduleCalls = {
+  run: 'jobs.runSchedule(method, id)',
+  pause: 'jobs.pauseSchedule(method, id)',
+  resume: 'jobs.resumeSchedule(method, id)',
+  remove: 'jobs.removeSchedule(method, id, options)',
+}
 
+type Verb = keyof typeof scheduleCalls
+type Opened = { key: string; shared: SharedJobs; context: QueryContext }
 type ScheduleNames = Pick<StoredSchedule, 'application' | 'method' | 'id'>
 
 export interface StoredSchedulesDependencies {
@@ -74,6 +84,8 @@ export interface StoredSchedulesDependencies {
   authorize(what: string): void
   readonly producer: Producer
 }
+
+type LastRun = StoredSchedule['lastRun']
 
 /** Reads and writes the rows of stored schedules. The engine's `Ticker` runs them. */
 export class StoredSchedules {
@@ -149,36 +161,18 @@ export class StoredSchedules {
     return { ticks: ticksFrom(next, tickMs === 0 ? next(context.nowMs) : tickMs) }
   }
 
-  async remove(method: QueuedMethod, id: string, options?: InTransaction): Promise<boolean> {
-    return await this.removeByName({ ...addressOf(removeCall, method, id).of, id }, options)
-  }
-
-  async removeByName({ id, ...of }: ScheduleNames, options?: InTransaction): Promise<boolean> {
-    const { key, shared, context } = await this.#open(removeCall, { id, of }, options)
-    this.#dependencies.authorize(`remove a schedule of ${of.application}.${of.method}`)
-    await writeAudit('schedule.remove', key, context)
+  async removeByName(names: ScheduleNames, options?: InTransaction): Promise<boolean> {
+    const { key, shared } = await this.#approve('remove', names, options)
     return await shared.removeSchedule(key, options?.transaction)
   }
 
-  async pause(method: QueuedMethod, id: string): Promise<boolean> {
-    return await this.pauseByName({ ...addressOf(pauseCall, method, id).of, id })
-  }
-
-  async pauseByName({ id, ...of }: ScheduleNames): Promise<boolean> {
-    const { key, shared, context } = await this.#open(pauseCall, { id, of })
-    this.#dependencies.authorize(`pause a schedule of ${of.application}.${of.method}`)
-    await writeAudit('schedule.pause', key, context)
+  async pauseByName(names: ScheduleNames): Promise<boolean> {
+    const { key, shared } = await this.#approve('pause', names)
     return await shared.pauseSchedule(key)
   }
 
-  async resume(method: QueuedMethod, id: string): Promise<boolean> {
-    return await this.resumeByName({ ...addressOf(resumeCall, method, id).of, id })
-  }
-
-  async resumeByName({ id, ...of }: ScheduleNames): Promise<boolean> {
-    const { key, shared, context } = await this.#open(resumeCall, { id, of })
-    this.#dependencies.authorize(`resume a schedule of ${of.application}.${of.method}`)
-    await writeAudit('schedule.resume', key, context)
+  async resumeByName(names: ScheduleNames): Promise<boolean> {
+    const { key, shared, context } = await this.#approve('resume', names)
     // The write fails only if another call has changed the row since the read.
     for (;;) {
       const [row] = await shared.schedules(key, key, 1)
@@ -189,14 +183,8 @@ export class StoredSchedules {
     }
   }
 
-  async run(method: QueuedMethod, id: string): Promise<string | null> {
-    return await this.runByName({ ...addressOf(runCall, method, id).of, id })
-  }
-
   async runByName({ id, ...of }: ScheduleNames): Promise<string | null> {
-    const { key, shared, context } = await this.#open(runCall, { id, of })
-    this.#dependencies.authorize(`run a schedule of ${of.application}.${of.method}`)
-    await writeAudit('schedule.trigger', key, context)
+    const { key, shared, context } = await this.#approve('run', { id, ...of })
     const [row] = await shared.schedules(key, key, 1)
     if (row === undefined) return null
     const template = JSON.parse(row.value) as JobTemplate
@@ -254,11 +242,23 @@ export class StoredSchedules {
     }
   }
 
+  /** Opens a schedule for a change, which it authorizes and audits. */
+  async #approve(
+    verb: Verb,
+    { id, ...of }: ScheduleNames,
+    options?: InTransaction,
+  ): Promise<Opened> {
+    const opened = await this.#open(scheduleCalls[verb], { id, of }, options)
+    this.#dependencies.authorize(`${verb} a schedule of ${of.application}.${of.method}`)
+    await writeAudit(`schedule.${verb === 'run' ? 'trigger' : verb}`, opened.key, opened.context)
+    return opened
+  }
+
   async #open(
     call: string,
     { id, of }: ReturnType<typeof addressOf>,
     options?: InTransaction,
-  ): Promise<{ key: string; shared: SharedJobs; context: QueryContext }> {
+  ): Promise<Opened> {
     checkCallOptions(call, options, transactionOptions)
     const found = await this.#dependencies.context(options?.transaction)
     const shared = requireShared(found?.store, call)
@@ -285,8 +285,48 @@ export class StoredSchedules {
   }
 }
 
+/** @throws `CONFIG_INVALID` */
+export function scheduleNames(verb: Verb, method: QueuedMethod, id: string): ScheduleNames {
+  return { ...addressOf(scheduleCalls[verb], method, id).of, id }
+}
+
 /** A paused schedule would continue from now. */
 function nextTickOf({ tickMs, timing }: ScheduleRow, nowMs: number): number {
   if (tickMs !== 0) return tickMs
   return Math.min(Number.MAX_SAFE_INTEGER, ticksOf(JSON.parse(timing))(nowMs))
+}
+
+/** Reads what became of the last job of each row. */
+async function lastRunsOf(rows: readonly ScheduleRow[], context: QueryContext): Promise<LastRun[]> {
+  if (rows.length === 0) return []
+  const keys = rows.map(({ key }) => key)
+  const runs = await context.store.shared?.lastRuns(keys, context.nowMs)
+  return await Promise.all(rows.map((row) => lastRunOf(row, runs?.get(row.key), context)))
+}
+
+async function lastRunOf(
+  row: ScheduleRow,
+  stored: StoredRun | undefined,
+  { store }: QueryContext,
+): Promise<LastRun> {
+  if (stored === undefined) return undefined
+  const { timing, nextMs, state = 'unknown', ...run } = stored
+  // The stored record is stale: a release that recorded no runs has enqueued a later tick.
+  if (timing === row.timing && nextMs < row.tickMs) return undefined
+  // Such a release has stored the end of a job only if its method keeps it. The store batches these reads.
+  const records =
+    state === 'unknown' || state === 'dead'
+      ? await store.records.read(run.messageId).catch(() => [])
+      : []
+  const outcome = records.find(({ name }) => name === 'outcome')
+  if (outcome === undefined) return { ...run, state }
+  const kept = JSON.parse(outcome.value) as EncodedStatus
+  const [finishedMs, startedMs] = [Number(kept.finishedMs), kept.firstStartedMs ?? kept.startedMs]
+  return {
+    messageId: run.messageId,
+    plannedMs: run.plannedMs,
+    state: kept.state,
+    finishedMs,
+    ...(startedMs !== undefined && { durationMs: finishedMs - startedMs }),
+  }
 }

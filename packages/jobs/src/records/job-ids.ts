@@ -1,12 +1,11 @@
 /** Maps the caller's own id of a job to the start of its message id, which the store has an index for. */
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 
 const keyLength = 33
 const messageIdLengthMax = 64
 
 export function uniqueKeyOf(application: string, method: string | null, id: string): string {
-  const hash = createHash('sha256').update(`${application} ${method} ${id}`).digest('hex')
-  return `${hash.slice(0, keyLength - 1)}~`
+  return `${hash('sha256', `${application} ${method} ${id}`).slice(0, keyLength - 1)}~`
 }
 
 /** Each run gets its own message id, because workers and `firstTime` skip an id that they have handled. */

@@ -1,6 +1,6 @@
 /** The records of a kept job: its outcome, its labels and payload, and its entries in the lists that find it. */
 
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { type JobRecord, type KeptLists, NodosumError } from '@nodosum/kernel'
 import { asciiJson, type JobLabels } from '@nodosum/kernel/internal'
 import { type EncodedStatus, labelsOf, type ShownEnvelope } from './job-status.ts'
@@ -13,7 +13,7 @@ const enlistBatchSize = 500
 export function tagsOf(labels: JobLabels & { readonly id?: string | undefined }): string[] {
   const tags = (['id', 'scheduleId', 'group'] as const)
     .filter((name) => labels[name] !== undefined)
-    .map((name) => createHash('sha256').update(`${name} ${labels[name]}`).digest('base64url'))
+    .map((name) => hash('sha256', `${name} ${labels[name]}`, 'base64url'))
   return [...tags.map((tag) => tag.slice(0, tagLength)), 'all']
 }
 

@@ -1,6 +1,13 @@
 import type { JobReport, Scheduler, StoredMessage } from '@nodosum/kernel'
-import { BoundedMap, errorPattern, shortText, type TableSizes } from '@nodosum/kernel/internal'
+import {
+  BoundedMap,
+  errorPattern,
+  shortText,
+  type TableSizes,
+  within,
+} from '@nodosum/kernel/internal'
 import type { DeliveryFailure, Envelope } from '../ports.ts'
+import { ProcessRecord, type ProcessRecordDependencies } from '../records/process-record.ts'
 import { type CountsByAge, MinuteCounter, perMinute, windowMs } from './minute-counter.ts'
 
 const applicationsMax = 4_096
@@ -39,6 +46,9 @@ export interface ActivitySnapshot {
     readonly recent: Reported['recent']
   }[]
 }
+
+/** The overview must load while the database hangs. It then shows what was read last. */
+const readTimeoutMs = 400
 
 /** Records the outcomes of recent attempts in memory, because the store deletes a job once it completes. */
 export class JobActivity {
@@ -151,4 +161,38 @@ export function reportActivity(
       recent: application === detailed ? recent.filter(({ atMs }) => wallMs - atMs < windowMs) : [],
     }))
     .filter(({ completed, errors }) => errors.length > 0 || completed.some(Boolean))
+}
+
+/** Keeps each process's activity in the store, so that the overview still counts it after the process has ended. */
+export class SavedActivity {
+  readonly #record: ProcessRecord<ActivitySnapshot>
+  readonly #scheduler: Scheduler
+  #others = new Map<string, ActivitySnapshot>()
+  #reading: Promise<void> | null = null
+
+  constructor(activity: JobActivity, dependencies: ProcessRecordDependencies) {
+    const snapshot = () => ({ value: activity.snapshot(), keepMs: windowMs })
+    this.#record = new ProcessRecord('activity', snapshot, dependencies)
+    this.#scheduler = dependencies.scheduler
+    activity.onChange = () => this.#record.changed()
+  }
+
+  /** Reports what the other processes have saved, whether or not they are still running. */
+  async report(detailed: string | undefined): Promise<NonNullable<JobReport['saved']>> {
+    this.#reading ??= this.#read()
+    await within(this.#scheduler, readTimeoutMs, this.#reading)
+    return [...this.#others].map(([processId, snapshot]) => ({
+      processId,
+      activity: reportActivity(snapshot, this.#scheduler.wallMs(), detailed),
+    }))
+  }
+
+  close(): Promise<void> {
+    return this.#record.close()
+  }
+
+  async #read(): Promise<void> {
+    this.#others = await this.#record.readOthers().catch(() => this.#others)
+    this.#reading = null
+  }
 }

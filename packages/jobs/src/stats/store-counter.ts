@@ -74,7 +74,7 @@ export class StoreCounter {
     const counted = await store.queues.count(wallMs, (route, application) => {
       if (workers.isDormant?.(route)) return true
       const node = workers.goneNodeOf?.(route)
-      if (node !== undefined) gone.set(application, (gone.get(application) ?? new Set()).add(node))
+      if (node !== undefined) gone.getOrInsertComputed(application, () => new Set()).add(node)
       return false
     })
     const counts = counted.map((one) => {

@@ -26,12 +26,8 @@ export class TaskFailures {
   /** @param task completes the sentence that starts with "cannot" */
   failed(task: string, error: unknown): void {
     const nowMs = this.#scheduler.nowMs()
-    const failing = this.#failing.get(task) ?? {
-      count: 0,
-      log: new LogThrottle(logIntervalMs),
-      message: '',
-    }
-    this.#failing.set(task, failing)
+    const first = { count: 0, log: new LogThrottle(logIntervalMs), message: '' }
+    const failing = this.#failing.getOrInsert(task, first)
     failing.count += 1
     failing.message = (error as Error).message
     if (!failing.log.allows(nowMs)) return

@@ -9,9 +9,12 @@ import {
   type SharedJobs,
   type StoredJob,
 } from '@nodosum/kernel'
-import { inTurn } from './cancel-turns.ts'
 
 const first = { after: 0, limit: 1 }
+
+type Side = 'cancel' | 'read'
+
+const inProgress = new WeakMap<MessageStore, Record<Side, Set<Promise<unknown>>>>()
 
 /** See `SharedJobs.find`. */
 export function findPending(
@@ -95,4 +98,23 @@ export function removeDeadLetters(
   const positions = letters.map(({ position }) => position)
   const ids = letters.map(({ id }) => id)
   return store.remove(positions, ids)
+}
+
+/**
+ * Runs `work` once the earlier calls of the other side have ended. A local store cancels a job in two writes: it deletes
+ * the row, and then stores the outcome. In between, the job is nowhere, so reads of kept jobs take turns with cancellations.
+ */
+export function inTurn<Result>(
+  store: MessageStore,
+  side: Side,
+  work: () => Promise<Result>,
+): Promise<Result> {
+  const calls = inProgress.getOrInsertComputed(store, () => ({
+    cancel: new Set(),
+    read: new Set(),
+  }))
+  const earlier = calls[side === 'read' ? 'cancel' : 'read']
+  const call = earlier.size === 0 ? work() : Promise.allSettled(earlier).then(work)
+  calls[side].add(call)
+  return call.finally(() => calls[side].delete(call))
 }

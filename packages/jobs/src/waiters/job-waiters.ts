@@ -156,8 +156,10 @@ export class JobWaiters {
   #queue(waiter: Waiter): void {
     if (waiter.lookup !== 'none' || !this.#all.has(waiter)) return
     const node = waiter.found?.node ?? ''
-    const lookups = this.#lookups.get(node) ?? { queue: new Set(), running: 0 }
-    this.#lookups.set(node, lookups)
+    const lookups = this.#lookups.getOrInsertComputed(node, () => ({
+      queue: new Set(),
+      running: 0,
+    }))
     lookups.queue.add(waiter)
     waiter.lookup = 'queued'
     if (lookups.running === lookupsMax) return
@@ -252,9 +254,8 @@ export class JobWaiters {
     if (found?.messageId === before) return
     const others = this.#byMessageId.get(before)
     if (others?.delete(waiter) && others.size === 0) this.#byMessageId.delete(before)
-    if (found === null) return
-    const { messageId } = found
-    this.#byMessageId.set(messageId, (this.#byMessageId.get(messageId) ?? new Set()).add(waiter))
+    if (found !== null)
+      this.#byMessageId.getOrInsertComputed(found.messageId, () => new Set()).add(waiter)
   }
 }
 
