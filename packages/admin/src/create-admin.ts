@@ -29,7 +29,7 @@ import {
   type Scope,
 } from './options.ts'
 import type { AdminNode, AdminSource } from './ports.ts'
-import { peerStarter } from './tunnel/peer-starter.ts'
+import { peerStarter } from './tunnel/tunnel-client.ts'
 
 /** The admin service of one node. It keeps up to 15 minutes of history, starting when it is created. */
 export interface Admin {

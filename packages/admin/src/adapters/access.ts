@@ -1,4 +1,4 @@
-import { createHash, createHmac, timingSafeEqual } from 'node:crypto'
+import { createHmac, hash, timingSafeEqual } from 'node:crypto'
 import { type DashboardSession, type EndedSessions, signedInMs } from '../core/ended-sessions.ts'
 import type { AdminOptions, Scope } from '../options.ts'
 
@@ -135,8 +135,7 @@ export function expandScopes(scopes: readonly Scope[]): readonly Scope[] {
 
 /** Compares digests, because `timingSafeEqual` needs inputs of equal length. */
 function isEqual(given: string, known: string): boolean {
-  const digest = (text: string): Buffer => createHash('sha256').update(text).digest()
-  return timingSafeEqual(digest(given), digest(known))
+  return timingSafeEqual(hash('sha256', given, 'buffer'), hash('sha256', known, 'buffer'))
 }
 
 function signatureOf(claim: string, token: string): string {

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { extname } from 'node:path'
 
 const types: Readonly<Record<string, string>> = {
@@ -21,7 +21,7 @@ if (![folder, folder + 'index.html', folder.slice(0, -1)].includes(pathname) && 
 }`
 
 /** The content security policy's source for the page's only inline script. */
-export const inlineScriptSource: string = `'sha256-${createHash('sha256').update(slashScript).digest('base64')}'`
+export const inlineScriptSource: string = `'sha256-${hash('sha256', slashScript, 'base64')}'`
 
 /** Serves the dashboard's static files, which it loads on first use. */
 export class PageFiles {

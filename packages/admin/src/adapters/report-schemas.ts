@@ -3,7 +3,7 @@ import type { ClusterEvent, ClusterReport, History, NodeRow } from '../core/clus
 import type { NodeLocks, PendingRequests } from '../ports.ts'
 
 const count = z.number()
-const at = z.number().describe('Unix time in milliseconds')
+export const at: z.ZodNumber = z.number().describe('Unix time in milliseconds')
 const share = z.number().describe('From 0 to 1')
 const state = z.enum(['alive', 'suspect', 'failed', 'left', 'draining'])
 const status = z.enum(['ok', 'degraded', 'draining', 'fail'])

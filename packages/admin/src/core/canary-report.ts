@@ -119,10 +119,9 @@ function mergeCounts(nodes: readonly CanaryCounts[]): ReadonlyMap<string, Method
   const rows = new Map<string, MethodCounts>()
   for (const row of nodes.flatMap(({ methods }) => methods)) {
     const key = `${row.side} ${nameOf(row)}`
-    const sum = rows.get(key) ?? { ...row, calls: 0, failed: 0, running: 0 }
+    const sum = rows.getOrInsert(key, { ...row, ...noCalls })
     for (const count of ['calls', 'failed', 'running'] as const) sum[count] += row[count]
     sum.error ??= row.error
-    rows.set(key, sum)
   }
   return rows
 }

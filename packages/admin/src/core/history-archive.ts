@@ -9,8 +9,7 @@ import {
   isRunning,
   type ProcessHistory,
 } from './process-history.ts'
-import { SampleRing } from './sample-ring.ts'
-import { packSamples, unpackSamples } from './sample-transfer.ts'
+import { packSamples, SampleRing, unpackSamples } from './sample-ring.ts'
 import { columnOf } from './samples.ts'
 
 const copiesMax = 128

@@ -1,7 +1,9 @@
 import type { JobCounts, JobReport } from '@nodosum/kernel'
 import type { MissingNode } from '@nodosum/kernel/internal'
 import type { Queue } from './job.ts'
+import { sumBuckets } from './latency.ts'
 import { isDisposed, type MemberState, type ProcessFacts } from './node-report.ts'
+import { sumOf } from './samples.ts'
 
 const errorsMax = 5
 const recentMax = 20
@@ -141,11 +143,11 @@ function backlogTimes(stores: Iterable<readonly JobReport[]>): Map<string, numbe
 function sumCounts(all: readonly JobCounts[]): ApplicationJobs['counts'] {
   const dueTimes = all.flatMap(({ oldestDueMs }) => oldestDueMs ?? [])
   return {
-    waiting: sum(all, 'waiting'),
-    delayed: sum(all, 'delayed'),
-    running: sum(all, 'running'),
-    retrying: sum(all, 'retrying'),
-    dead: sum(all, 'dead'),
+    waiting: sumOf(all, 'waiting'),
+    delayed: sumOf(all, 'delayed'),
+    running: sumOf(all, 'running'),
+    retrying: sumOf(all, 'retrying'),
+    dead: sumOf(all, 'dead'),
     oldestDueMs: dueTimes.length === 0 ? null : Math.min(...dueTimes),
   }
 }
@@ -155,14 +157,14 @@ function sumHolds(
   down: ReadonlySet<string>,
 ): Pick<ApplicationJobs, 'heldBy' | 'goneNodes' | 'interrupted'> {
   const holds = all.flatMap((one) => one.holds ?? [])
-  const heldBy = { group: sum(holds, 'group'), orderingKey: sum(holds, 'orderingKey') }
+  const heldBy = { group: sumOf(holds, 'group'), orderingKey: sumOf(holds, 'orderingKey') }
   const goneNodes = [...new Set(all.flatMap((one) => one.goneNodes ?? []))]
   const lost = holds.flatMap(({ workers }) => workers).filter(([node]) => down.has(node))
   const nodes = [...new Set(lost.map(([node]) => node))]
   return {
     ...(heldBy.group + heldBy.orderingKey > 0 && { heldBy }),
     ...(goneNodes.length > 0 && { goneNodes }),
-    ...(nodes.length > 0 && { interrupted: { count: sum(lost, 1), nodes } }),
+    ...(nodes.length > 0 && { interrupted: { count: sumOf(lost, 1), nodes } }),
   }
 }
 
@@ -172,13 +174,13 @@ function sumActivity(
   const errors = all.flatMap(({ node, errors }) => errors.map((error) => ({ ...error, node })))
   const groups = Map.groupBy(errors.sort(newestFirst), ({ group }) => group)
   return {
-    completed: sumMinutes(all.map(({ completed }) => completed)),
-    failed: sumMinutes(all.map(({ failed }) => failed)),
+    completed: sumBuckets(all.map(({ completed }) => completed)),
+    failed: sumBuckets(all.map(({ failed }) => failed)),
     errors: [...groups.values()]
       .map((same) => {
         // The group is omitted, because it quotes the message, which may have to be redacted.
         const { group: _, ...latest } = same[0] as (typeof same)[number]
-        return { ...latest, count: sum(same, 'count') }
+        return { ...latest, count: sumOf(same, 'count') }
       })
       .sort((one, other) => other.count - one.count)
       .slice(0, errorsMax),
@@ -187,17 +189,6 @@ function sumActivity(
       .sort(newestFirst)
       .slice(0, recentMax),
   }
-}
-
-function sumMinutes(all: readonly (readonly number[])[]): number[] {
-  return (all[0] ?? []).map((_, minute) => sum(all, minute))
-}
-
-function sum<Key extends string | number>(
-  rows: readonly Readonly<Record<Key, number>>[],
-  key: Key,
-): number {
-  return rows.reduce((total, row) => total + row[key], 0)
 }
 
 function newestFirst(one: { readonly atMs: number }, other: { readonly atMs: number }): number {

@@ -49,13 +49,8 @@ export class LinkHistory {
   note(links: Readonly<Record<string, LinkStats>>): void {
     for (const peer of this.#links.keys()) if (!Object.hasOwn(links, peer)) this.#links.delete(peer)
     for (const [peer, { rttMs, sentPackets, lostPackets }] of Object.entries(links)) {
-      const seen = this.#links.get(peer) ?? {
-        rttMs: [],
-        sentPackets: 0,
-        lostPackets: 0,
-        lost: null,
-      }
-      this.#links.set(peer, seen)
+      const empty = { rttMs: [], sentPackets: 0, lostPackets: 0, lost: null }
+      const seen = this.#links.getOrInsert(peer, empty)
       if (rttMs !== null) seen.rttMs.push(rttMs)
       if (seen.rttMs.length > minutesMax) seen.rttMs.shift()
       if (sentPackets === null || lostPackets === null) {

@@ -1,4 +1,3 @@
-import { clusterProblems } from './cluster-problems.ts'
 import type { NodeRow } from './cluster-report.ts'
 import { sumIncidentsAround } from './delivery-incidents.ts'
 import {
@@ -9,8 +8,7 @@ import {
   formatPercent,
   pluralize,
 } from './format.ts'
-import { splitTitle } from './membership-problems.ts'
-import { earliest } from './merge-problems.ts'
+import { earliest, mergeProblems, splitTitle } from './merge-problems.ts'
 import { isDisposed, type ResourceUsage } from './node-report.ts'
 import { isGeneratedName, processPrefix } from './process-names.ts'
 import {
@@ -109,7 +107,7 @@ function describeRemedy(node: string, row: NodeRow): string {
 export const failed: VerdictRule = {
   name: 'a node failed',
   find: (evidence) => {
-    const isSplit = clusterProblems(evidence.nodes).some(({ title }) => title === splitTitle)
+    const isSplit = mergeProblems(evidence.nodes).some(({ title }) => title === splitTitle)
     return byState(evidence, 'failed')
       .filter(([, { sinceMs }]) => evidence.atMs - sinceMs < failureShownMs)
       .map(([node, row]): Finding => {

@@ -2,7 +2,6 @@ import type { HealthCheck, HealthProblem } from '@nodosum/kernel'
 import { healthLevel } from '@nodosum/kernel/internal'
 import type { ClusterReport } from './cluster-report.ts'
 import { formatList } from './format.ts'
-import { explainsFailures } from './membership-problems.ts'
 import { isPresent } from './node-report.ts'
 import { withProcesses } from './process-names.ts'
 
@@ -22,6 +21,10 @@ export interface MergedProblem extends ClusterProblem {
 }
 
 export const bySeverity: readonly string[] = ['critical', 'major', 'minor']
+
+/** The titles of the `membership` check's problems that explain the failures of members. */
+export const splitTitle = 'The cluster is split'
+export const crashLoopTitle = 'Processes keep crashing'
 
 /** The earliest of the times that are known. */
 export function earliest(times: readonly (number | null | undefined)[]): number | null {
@@ -121,4 +124,8 @@ function problemsOf(check: HealthCheck): readonly HealthProblem[] {
       severity: level === 2 ? 'critical' : 'major',
     },
   ]
+}
+
+export function explainsFailures(title: string): boolean {
+  return title === splitTitle || title === crashLoopTitle
 }

@@ -6,8 +6,7 @@ import type {
   NodeRow,
   RunningRow,
 } from './cluster-report.ts'
-import type { KnownNode } from './known-node.ts'
-import type { DepartedProcess } from './known-processes.ts'
+import type { DepartedProcess, KnownNode } from './known-node.ts'
 import { quantileMs, sumBuckets } from './latency.ts'
 import {
   isDisposed,

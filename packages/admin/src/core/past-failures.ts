@@ -1,6 +1,6 @@
 import type { ClusterEvent } from './cluster-report.ts'
 import { recoveryEvents } from './delivery-incidents.ts'
-import type { DepartedProcess } from './known-processes.ts'
+import type { DepartedProcess } from './known-node.ts'
 import { addressOf, type SeenMember } from './merge-reports.ts'
 import { isDisposed, isPresent, type NodeReport } from './node-report.ts'
 

@@ -2,7 +2,7 @@ import type { ClusterEvent } from './cluster-report.ts'
 import type { DeadLetterOperation } from './dead-letter.ts'
 import type { LinkReport, NodeReport } from './node-report.ts'
 import type { HeldHistory, HistoryCursor, HistoryDelta } from './process-history.ts'
-import type { PackedSamples } from './sample-transfer.ts'
+import type { PackedSamples } from './sample-ring.ts'
 
 export const detailParts = [
   'configuration',

@@ -1,7 +1,6 @@
 import type { ClusterEvent } from './cluster-report.ts'
 import { isPresent, type MemberState, type NodeReport } from './node-report.ts'
-import { retainedS } from './sample-ring.ts'
-import type { PackedSamples } from './sample-transfer.ts'
+import { type PackedSamples, retainedS } from './sample-ring.ts'
 
 /** Maximum number of events in a copy of a process's history. */
 export const copiedEventsMax = 250

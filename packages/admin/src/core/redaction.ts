@@ -2,7 +2,7 @@
 
 import type { ScheduleStatus } from '@nodosum/kernel/internal'
 import type { DeadLetter } from './dead-letter.ts'
-import type { Job } from './job.ts'
+import type { Job, KeptJob } from './job.ts'
 import { isObject } from './peer-protocol.ts'
 
 const redacted = '[needs the payloads scope]'
@@ -10,6 +10,33 @@ const redacted = '[needs the payloads scope]'
 /** What makes a node share application data with the admin API of its peers. */
 export const payloadsRemedy =
   'call enableAdmin(node) on that node, or set its admin.tokens.payloads'
+
+/** Who may see each field of a job. A field that is not listed, such as one from a newer peer, reaches nobody. */
+const scopeOfField: Readonly<Record<keyof KeptJob, 'read' | 'payloads'>> = {
+  messageId: 'read',
+  ownId: 'payloads',
+  group: 'payloads',
+  scheduleId: 'payloads',
+  preview: 'payloads',
+  application: 'read',
+  method: 'read',
+  state: 'read',
+  node: 'read',
+  worker: 'read',
+  priority: 'read',
+  attempts: 'read',
+  deliveriesMax: 'read',
+  // `redactFailures` hides their texts.
+  failures: 'read',
+  acceptedMs: 'read',
+  runAtMs: 'read',
+  firstStartedMs: 'read',
+  startedMs: 'read',
+  finishedMs: 'read',
+  expiresMs: 'read',
+  payloadBytes: 'read',
+}
+const fields = Object.keys(scopeOfField) as (keyof KeptJob)[]
 
 export function redactFailures<Stored extends Pick<Job, 'failures'>>(
   stored: Stored,
@@ -43,4 +70,16 @@ export function redactLetter(letter: DeadLetter, placeholder: string = redacted)
 export function redactSchedule(schedule: ScheduleStatus): ScheduleStatus {
   const { last } = schedule
   return last?.error == null ? schedule : { ...schedule, last: { ...last, error: redacted } }
+}
+
+export function visibleFields<Row extends KeptJob>(job: Row, scope: 'read' | 'payloads'): Row {
+  const shown = fields.filter((name) => scope === 'payloads' || scopeOfField[name] === 'read')
+  return Object.fromEntries(shown.map((name) => [name, job[name]])) as unknown as Row
+}
+
+export function hasApplicationData(job: KeptJob): boolean {
+  return (
+    job.failures.length > 0 ||
+    fields.some((name) => scopeOfField[name] === 'payloads' && job[name] !== undefined)
+  )
 }

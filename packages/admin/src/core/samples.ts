@@ -30,7 +30,10 @@ export type Totals = Pick<
   'answered' | 'failed' | 'resent' | 'unknown' | 'latency'
 >
 
-export function sumOf<Key extends string>(rows: readonly Record<Key, number>[], key: Key): number {
+export function sumOf<Key extends string | number>(
+  rows: readonly Record<Key, number>[],
+  key: Key,
+): number {
   return rows.reduce((sum, row) => sum + row[key], 0)
 }
 

@@ -1,9 +1,8 @@
 import { formatList, formatPercent, pluralize } from './format.ts'
-import { healthEntry } from './health-entry.ts'
 import { failed, recovered, unknownOutcomes } from './loss-rules.ts'
-import { crashLoopTitle, explainsFailures, splitTitle } from './membership-problems.ts'
-import { mergeProblems } from './merge-problems.ts'
+import { crashLoopTitle, explainsFailures, mergeProblems, splitTitle } from './merge-problems.ts'
 import { busy, draining, memory, silent, suspected } from './node-rules.ts'
+import { healthEntry } from './problem-list.ts'
 import {
   type Finding,
   hasCheck,

@@ -12,8 +12,15 @@ import type { DeadLettersRequest } from '../core/peer-protocol.ts'
 import { escapeKeys, unescapeKeys } from '../core/reserved-keys.ts'
 import { type TopicSnapshots, topicReports } from '../core/topic-report.ts'
 import type { ApplicationSnapshot, Links, Messaging, NodeJobs, Sessions } from '../layer-ports.ts'
-import type { AdminNode, DetailPart, NodeLocks, NodeStats, PendingRequests } from '../ports.ts'
-import { sendManualCall } from './manual-call.ts'
+import type {
+  AdminNode,
+  ApplicationCall,
+  CallAnswer,
+  DetailPart,
+  NodeLocks,
+  NodeStats,
+  PendingRequests,
+} from '../ports.ts'
 
 /** The layers and the state of a node, for {@link createAdminNode}. */
 export interface AdminNodeDependencies
@@ -242,4 +249,26 @@ function pendingRequests(messaging: Messaging): PendingRequests {
     return [name, { inFlight, running, waiting, streams: one.streamsRunning, oldest }] as const
   })
   return Object.fromEntries(rows)
+}
+
+/** Sends an operator's request or message as application code would. No contract is needed. */
+async function sendManualCall(
+  messaging: Pick<Messaging, 'application' | 'requestByName'>,
+  { kind, application, method, to, payload, timeoutMs, signal }: ApplicationCall,
+): Promise<CallAnswer> {
+  const target = to ?? ({ kind: 'any', key: null } as const)
+  const options = { timeoutMs, signal }
+  if (kind === 'message') {
+    const client = messaging.application(application)
+    const confirmed = { ...options, confirm: 'handled' } as const
+    return { messageId: String(await client.send(target, payload, confirmed, method)) }
+  }
+  try {
+    const call = { to: target, payload, options }
+    return { reply: await messaging.requestByName(application, method, call) }
+  } catch (error) {
+    const { name, code, message, data } = error as Error & { code: string; data: unknown }
+    if (name !== 'ContractError') throw error
+    return { error: { code, message, data } }
+  }
 }

@@ -1,5 +1,12 @@
-import type { Audit, ControlCaller, HealthCheck } from '@nodosum/kernel'
-import { type Logger, NodosumError, type Scheduler } from '@nodosum/kernel'
+import {
+  type Audit,
+  type ControlCaller,
+  type HealthCheck,
+  isNodosumError,
+  type Logger,
+  NodosumError,
+  type Scheduler,
+} from '@nodosum/kernel'
 import type { TableSizes } from '@nodosum/kernel/internal'
 import { isPresent } from '../core/node-report.ts'
 import {
@@ -31,11 +38,11 @@ import { forwardedRecord, onBehalfOf } from './forwarded-actions.ts'
 import { readLocalJobData } from './job-data.ts'
 import { NodeRecorder, type NodeRecorderDependencies } from './node-recorder.ts'
 import { SignOuts } from './sign-outs.ts'
-import { assertUndrained, undrainResponse } from './undrain.ts'
 
 /** The queries and operations of the admin API, independent of HTTP. */
 export class AdminService {
   readonly source: AdminSource
+  readonly scheduler: Scheduler
   readonly watch: ClusterWatch
   /** Records this node's application calls. */
   readonly calls: CallTap
@@ -46,7 +53,6 @@ export class AdminService {
   readonly #recorder: NodeRecorder
   readonly #audit: Audit | undefined
   readonly #logger: Logger
-  readonly #scheduler: Scheduler
   #diagnosis: Promise<readonly DiagnosisFinding[]> | null = null
 
   constructor(
@@ -56,7 +62,7 @@ export class AdminService {
     this.source = source
     this.#audit = dependencies.audit
     this.#logger = logger
-    this.#scheduler = scheduler
+    this.scheduler = scheduler
     this.#recorder = new NodeRecorder(dependencies)
     this.calls = new CallTap(source, scheduler)
     this.localDeadLetters = new DeadLetterService(logger)
@@ -153,10 +159,12 @@ export class AdminService {
     if ((answer as { started?: unknown } | null)?.started !== true) throw unknownAction(name)
   }
 
-  /** Sends a request or message from this node and waits until it is handled. */
+  /** Sends a request or message from this node and waits until it is handled. @throws `NO_TARGET`, `PEER_UNKNOWN` */
   async call(call: ApplicationCall): Promise<CallAnswer> {
     const { application, method, to } = call
-    const node = this.#requireApplication(application, to)
+    const node = to === null ? this.node : this.#requireMember(to)
+    const running = runningApplications(node)
+    if (!running.includes(application)) throw noTarget(application, running)
     const what = method === null ? application : `${application}/${method}`
     const fields = { event: 'admin.call', application, method, peer_id: call.to }
     this.#logger.info(fields, `${what} called through the admin API`)
@@ -185,17 +193,16 @@ export class AdminService {
         throw noTarget(`${application} or reports its topics`, [...running, ...withTopics])
     }
     const handleLocally = (request: CallsRequest): unknown => this.calls.answer(request)
-    const scheduler = this.#scheduler
+    const scheduler = this.scheduler
     return new ClusterTap({ node, only, application, payloads, handleLocally, scheduler })
   }
 
-  /** The dead letters of the whole cluster. @throws `NOT_CONNECTED` before the node has joined */
-  get deadLetters(): ClusterDeadLetters {
-    return this.deadLettersFor(undefined)
-  }
-
-  /** Like `deadLetters`, but the nodes that are asked record the user in their audit logs. */
-  deadLettersFor(user: string | undefined): ClusterDeadLetters {
+  /**
+   * The dead letters of the whole cluster. The nodes that are asked record `user` in their audit logs.
+   *
+   * @throws `NOT_CONNECTED` before the node has joined
+   */
+  deadLetters(user?: string): ClusterDeadLetters {
     const { node } = this
     return new ClusterDeadLetters(
       node,
@@ -261,7 +268,7 @@ export class AdminService {
   #act(name: string): boolean {
     const action = this.#actions.get(name)
     if (action === undefined) return false
-    this.#scheduler.immediate(() => void this.#run(name, action))
+    this.scheduler.immediate(() => void this.#run(name, action))
     return true
   }
 
@@ -274,24 +281,12 @@ export class AdminService {
     }
   }
 
-  get scheduler(): Scheduler {
-    return this.#scheduler
-  }
-
   /** @throws `NOT_CONNECTED` before the node has joined */
   get node(): AdminNode {
     const { node, nodeId, waitsFor } = this.source
     if (node !== null) return node
     const message = `${nodeId} has not joined yet: ${waitsFor}`
     throw new NodosumError('ERR_NODOSUM_NOT_CONNECTED', message)
-  }
-
-  /** @throws `NO_TARGET` if no member runs the application, `PEER_UNKNOWN` for an unknown node */
-  #requireApplication(application: string, nodeId: string | null): AdminNode {
-    const node = nodeId === null ? this.node : this.#requireMember(nodeId)
-    const running = runningApplications(node)
-    if (running.includes(application)) return node
-    throw noTarget(application, running)
   }
 
   #requireMember(nodeId: string): AdminNode {
@@ -301,7 +296,7 @@ export class AdminService {
   }
 }
 
-function runningApplications(node: AdminNode): readonly string[] {
+export function runningApplications(node: AdminNode): readonly string[] {
   return node
     .members()
     .filter(isPresent)
@@ -319,4 +314,29 @@ function noTarget(what: string, available: readonly string[]): NodosumError {
 function unknownAction(name: string): NodosumError {
   const message = `unknown action "${name}"; see the node's admin.actions option`
   return new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+}
+
+/** Converts the outcome of an undrain to a response, because a thrown error would lose its code on the way. */
+async function undrainResponse(undrain: (() => Promise<void>) | undefined): Promise<unknown> {
+  if (undrain === undefined) return null
+  try {
+    await undrain()
+    return { undrained: true }
+  } catch (error) {
+    if (!isNodosumError(error)) throw error
+    return { code: error.code, problem: error.message }
+  }
+}
+
+const refusals = ['ERR_NODOSUM_SHUT_DOWN', 'ERR_NODOSUM_CANCELLED'] as const
+
+/** @throws the node's refusal, or `CONFIG_INVALID` if it has no `undrain` */
+function assertUndrained(nodeId: string, response: unknown): void {
+  if (!isObject(response)) {
+    const message = `cannot undrain ${nodeId}: its createAdminNode was given no undrain; restart the process`
+    throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+  }
+  if (response.undrained === true) return
+  const code = refusals.find((known) => known === response.code) ?? 'ERR_NODOSUM_REMOTE_ERROR'
+  throw new NodosumError(code, String(response.problem))
 }

@@ -2,8 +2,7 @@ import { isNodosumError, type Logger, type Scheduler, type TimerHandle } from '@
 import { errorFields, within } from '@nodosum/kernel/internal'
 import type { ClusterEvent, ClusterReport, History } from '../core/cluster-report.ts'
 import { createMovedEvents, findFailures } from '../core/delivery-incidents.ts'
-import type { KnownNode } from '../core/known-node.ts'
-import { KnownProcesses } from '../core/known-processes.ts'
+import { type KnownNode, KnownProcesses } from '../core/known-node.ts'
 import { type MergeInput, mergeReports } from '../core/merge-reports.ts'
 import { isPresent, type NodeReport } from '../core/node-report.ts'
 import { findPastFailures } from '../core/past-failures.ts'
@@ -17,7 +16,7 @@ import {
   type ReportResponse,
 } from '../core/peer-protocol.ts'
 import { type HeldHistory, isRecent } from '../core/process-history.ts'
-import { unpackSamples } from '../core/sample-transfer.ts'
+import { unpackSamples } from '../core/sample-ring.ts'
 import { SignalHistory } from '../core/signal-history.ts'
 import { startingVerdict, verdictOf } from '../core/verdict.ts'
 import type { AdminMember, AdminNode, AdminSource } from '../ports.ts'

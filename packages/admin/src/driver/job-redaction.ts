@@ -1,8 +1,13 @@
 import { within } from '@nodosum/kernel/internal'
 import type { KeptJob } from '../core/job.ts'
-import { hasApplicationData, visibleFields } from '../core/job-fields.ts'
 import type { ApplicationJobs, NodeJobReport } from '../core/job-overview.ts'
-import { payloadsRemedy, redactFailure, redactFailures } from '../core/redaction.ts'
+import {
+  hasApplicationData,
+  payloadsRemedy,
+  redactFailure,
+  redactFailures,
+  visibleFields,
+} from '../core/redaction.ts'
 import type { Scope } from '../options.ts'
 import type { AdminService } from './admin-service.ts'
 import type { Deadline } from './deadline.ts'

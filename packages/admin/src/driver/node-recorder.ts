@@ -1,27 +1,26 @@
 import type { Scheduler, TimerHandle } from '@nodosum/kernel'
-import { loopMeterOf } from '@nodosum/kernel/internal'
+import { BoundedMap, loopMeterOf, type TableSizes } from '@nodosum/kernel/internal'
 import { EventRing } from '../core/event-ring.ts'
 import { eventText, handlerFailureText } from '../core/event-text.ts'
 import { LinkHistory } from '../core/link-history.ts'
 import { countHeldLocks } from '../core/lock-report.ts'
 import { addressOf } from '../core/merge-reports.ts'
 import type { LinkReport, NodeReport, OfferedAction } from '../core/node-report.ts'
-import type {
-  HistoryPush,
-  HistoryRequest,
-  ReportRequest,
-  ReportResponse,
+import {
+  type HistoryPush,
+  type HistoryRequest,
+  isReport,
+  type ReportRequest,
+  type ReportResponse,
 } from '../core/peer-protocol.ts'
 import { copiedEventsMax, type ProcessHistory } from '../core/process-history.ts'
 import { withProcesses } from '../core/process-names.ts'
 import { type NodeActivity, PushSchedule } from '../core/push-schedule.ts'
-import { SampleRing } from '../core/sample-ring.ts'
-import { packSamples } from '../core/sample-transfer.ts'
+import { packSamples, SampleRing } from '../core/sample-ring.ts'
 import { sampleColumns, sampleOf, type Totals, totalsOf } from '../core/samples.ts'
 import { busyRatio } from '../core/verdict-rule.ts'
 import type { AdminNode, AdminSource, NodeStats, ProcessStats } from '../ports.ts'
 import { HistoryReplicator } from './history-replicator.ts'
-import { LastReports } from './last-reports.ts'
 
 const linksEveryS = 60
 const pruneEveryS = 15
@@ -46,6 +45,8 @@ export interface NodeRecorderDependencies {
   readonly scheduler: Scheduler
   readonly readProcess: () => ProcessStats
 }
+
+const reportsMax = 128
 
 /** Records this node's last 15 minutes and builds its current report. */
 export class NodeRecorder {
@@ -302,5 +303,26 @@ export class NodeRecorder {
     this.#sampledSecond = second
     this.#totals = totals
     return { ...gauges, applications, lastEvent: this.events.last, localJobs: node.localJobs() }
+  }
+}
+
+/** The last report that each peer pushed. It is kept even if this node has declined the peer's history. */
+class LastReports {
+  readonly #reports = new BoundedMap<string, NodeReport>(reportsMax)
+
+  countTables(tables: TableSizes): void {
+    tables.add('last_figures', this.#reports)
+  }
+
+  of(nodeId: string): NodeReport | undefined {
+    return this.#reports.get(nodeId)
+  }
+
+  keepOnly(nodeIds: ReadonlySet<string>): void {
+    for (const [nodeId] of this.#reports) if (!nodeIds.has(nodeId)) this.#reports.delete(nodeId)
+  }
+
+  store(report: unknown, from: string): void {
+    if (isReport(report) && report.nodeId === from) this.#reports.setNewest(from, report)
   }
 }

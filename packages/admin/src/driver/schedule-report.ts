@@ -1,12 +1,10 @@
 import { isNodosumError } from '@nodosum/kernel'
 import { within } from '@nodosum/kernel/internal'
-import type { JobOverview } from '../core/job-overview.ts'
-import { isPresent } from '../core/node-report.ts'
 import { redactSchedule } from '../core/redaction.ts'
 import type { ScheduleReport } from '../core/schedule.ts'
 import type { Scope } from '../options.ts'
 import type { AdminNode } from '../ports.ts'
-import type { AdminService } from './admin-service.ts'
+import { type AdminService, runningApplications } from './admin-service.ts'
 import type { Deadline } from './deadline.ts'
 import { redactJobs } from './job-redaction.ts'
 
@@ -64,16 +62,8 @@ export async function hasStoredSchedules(
   }
 }
 
-export async function probeStoredSchedules(
-  service: AdminService,
-  deadline: Deadline,
-): Promise<Pick<JobOverview, 'hasStoredSchedules'>> {
-  return (await hasStoredSchedules(service, deadline)) ? { hasStoredSchedules: true } : {}
-}
-
 export function declaredNames(node: AdminNode): string[] {
-  const present = node.members().filter(isPresent)
-  return [...new Set(present.flatMap(({ applications }) => applications))]
+  return [...new Set(runningApplications(node))]
     .filter((application) => application.startsWith(applicationPrefix))
     .map((application) => application.slice(applicationPrefix.length))
     .sort()

@@ -1,6 +1,7 @@
-import { type ControlChannel, isNodosumError, NodosumError } from '@nodosum/kernel'
+import { type ControlChannel, isNodosumError, NodosumError, type Scheduler } from '@nodosum/kernel'
+import { within } from '@nodosum/kernel/internal'
 import { isPresent } from '../core/node-report.ts'
-import type { AdminMember } from '../ports.ts'
+import type { AdminMember, AdminSource } from '../ports.ts'
 import { pollMs, type TunnelReply, type TunnelRequest } from './tunnel-protocol.ts'
 
 const timeoutMs = pollMs + 8_000
@@ -8,6 +9,9 @@ const timeoutMs = pollMs + 8_000
 const startTimeoutMs = 5_000
 
 type Member = Pick<AdminMember, 'nodeId' | 'bootId' | 'state'>
+
+const intervalMs = 1_000
+const firstWaitMs = 2_000
 
 /** Sends requests of the HTTP API to members, which need no admin port. */
 export class TunnelClient {
@@ -89,5 +93,30 @@ export class TunnelClient {
     const reply = (await this.#channel.request(member, request, options)) as TunnelReply
     if (reply.kind === 'error') throw new NodosumError(reply.code, reply.message)
     return reply
+  }
+}
+
+/**
+ * Returns a function that starts the admin service of new members, so that a mounted dashboard shows workers
+ * without admin options. Call it while someone is watching. It waits only for its first round, and never rejects.
+ */
+export function peerStarter(
+  channel: Pick<ControlChannel, 'request'>,
+  source: AdminSource,
+  scheduler: Scheduler,
+): () => Promise<unknown> {
+  const peers = () => source.node?.members().filter(({ nodeId }) => nodeId !== source.nodeId) ?? []
+  const tunnel = new TunnelClient(channel, peers)
+  let first: Promise<unknown> | undefined
+  let dueMs = Number.NEGATIVE_INFINITY
+  return async () => {
+    const { node } = source
+    if (node !== null && scheduler.nowMs() >= dueMs && node.mayAsk()) {
+      dueMs = scheduler.nowMs() + intervalMs
+      // The reports name the members that could not be started.
+      const round = tunnel.start().catch(() => undefined)
+      first ??= within(scheduler, firstWaitMs, round)
+    }
+    await first
   }
 }

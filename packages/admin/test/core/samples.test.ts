@@ -3,8 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { quantileMs } from '../../src/core/latency.ts'
 import { isPoorLink, LinkHistory } from '../../src/core/link-history.ts'
 import { mergePatch } from '../../src/core/merge-patch.ts'
-import { retainedS, SampleRing } from '../../src/core/sample-ring.ts'
-import { packSamples, unpackSamples } from '../../src/core/sample-transfer.ts'
+import { packSamples, retainedS, SampleRing, unpackSamples } from '../../src/core/sample-ring.ts'
 
 describe('samples', () => {
   it('are retained for 15 minutes, with gaps for seconds without a sample', () => {

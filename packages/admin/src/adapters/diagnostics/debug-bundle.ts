@@ -2,7 +2,7 @@ import { arch, cpus, platform, release, totalmem } from 'node:os'
 import { gzipSync } from 'node:zlib'
 import { detailParts } from '../../core/peer-protocol.ts'
 import type { AdminService } from '../../driver/admin-service.ts'
-import { eventLoopReport } from './event-loop-report.ts'
+import { eventLoopReport } from './profiles.ts'
 
 /**
  * Builds a support bundle for remote debugging, as one gzipped JSON file. It contains only data known to be

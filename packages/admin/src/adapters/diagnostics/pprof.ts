@@ -65,10 +65,9 @@ export function cpuPprof({ nodes, samples = [], timeDeltas = [] }: Profiler.Prof
   for (const node of nodes) for (const child of node.children ?? []) parents.set(child, node)
   const spent = new Map<number, { hits: number; microseconds: number }>()
   for (const [index, id] of samples.entries()) {
-    const sum = spent.get(id) ?? { hits: 0, microseconds: 0 }
+    const sum = spent.getOrInsert(id, { hits: 0, microseconds: 0 })
     sum.hits += 1
     sum.microseconds += Math.max(0, timeDeltas[index] ?? 0)
-    spent.set(id, sum)
   }
   const writer = new PprofWriter()
   for (const [id, { hits, microseconds }] of spent) {

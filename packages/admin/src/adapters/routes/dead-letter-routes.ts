@@ -6,13 +6,13 @@ import { payloadsDisabledReason } from '../../driver/dead-letter-service.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { jsonDescription as json, toJson } from '../json-values.ts'
 import { invalidRequest, notFound, Problem, unavailable } from '../problem.ts'
+import { at } from '../report-schemas.ts'
 import { restriction } from './job-gaps.ts'
-import { failure, isRestricted } from './job-schemas.ts'
+import { failure, isRestricted, next } from './job-schemas.ts'
 
 const path = '/api/v1/dead-letters'
 const pageMax = 100
 
-const at = z.number().describe('Unix time in milliseconds')
 const silent = z
   .record(z.string(), z.string())
   .describe(
@@ -40,10 +40,7 @@ const letter = z.object({
 
 const page: z.ZodType<LetterPage> = z.object({
   letters: z.array(letter),
-  next: z
-    .string()
-    .nullable()
-    .describe('The `after` cursor for the next page; null on the last page'),
+  next,
   silent,
   isRestricted,
 })
@@ -125,12 +122,9 @@ export function deadLetterRoutes(service: AdminService): readonly ApiRoute[] {
         schema: page,
       },
       run: async ({ query: { after, limit, ...query }, scopes }) => {
-        const found = await service.deadLetters.list(
-          query,
-          after,
-          limit,
-          scopes.includes('payloads'),
-        )
+        const found = await service
+          .deadLetters()
+          .list(query, after, limit, scopes.includes('payloads'))
         if (found !== null) return Response.json({ ...found, ...restriction(service) })
         throw invalidRequest('after must be the `next` cursor of the previous page.')
       },
@@ -145,7 +139,7 @@ export function deadLetterRoutes(service: AdminService): readonly ApiRoute[] {
         schema: letterErrors,
       },
       run: async ({ scopes }) => {
-        const found = await service.deadLetters.errors(scopes.includes('payloads'))
+        const found = await service.deadLetters().errors(scopes.includes('payloads'))
         return Response.json({ ...found, ...restriction(service) })
       },
     }),
@@ -160,7 +154,7 @@ export function deadLetterRoutes(service: AdminService): readonly ApiRoute[] {
         schema: letter.extend({ payload: z.unknown().describe(json) }),
       },
       run: async ({ path: { message = '' }, user }) => {
-        const { letter, silent } = await service.deadLettersFor(user).read(message)
+        const { letter, silent } = await service.deadLetters(user).read(message)
         if (letter !== null) return Response.json({ ...letter, payload: toJson(letter.payload) })
         const others = Object.entries(silent).map(
           ([node, why]) =>
@@ -210,7 +204,7 @@ export function deadLetterRoutes(service: AdminService): readonly ApiRoute[] {
         const forced = force ? { force } : {}
         const payloads = scopes.includes('payloads')
         const count = await service
-          .deadLettersFor(user)
+          .deadLetters(user)
           .count(
             dryRun
               ? { what: 'count', query, payloads, ...forced }
@@ -233,7 +227,7 @@ export function deadLetterRoutes(service: AdminService): readonly ApiRoute[] {
       run: async ({ body: query, user, scopes }) =>
         counted(
           await service
-            .deadLettersFor(user)
+            .deadLetters(user)
             .count({ what: 'purge', query, payloads: scopes.includes('payloads') }),
         ),
     }),

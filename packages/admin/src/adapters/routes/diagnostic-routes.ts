@@ -5,9 +5,8 @@ import { z } from 'zod'
 import type { AdminService } from '../../driver/admin-service.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { debugBundle } from '../diagnostics/debug-bundle.ts'
-import { eventLoopReport } from '../diagnostics/event-loop-report.ts'
 import { cpuPprof, heapPprof } from '../diagnostics/pprof.ts'
-import { cpuProfile, heapProfile } from '../diagnostics/profiles.ts'
+import { cpuProfile, eventLoopReport, heapProfile } from '../diagnostics/profiles.ts'
 import { notFound } from '../problem.ts'
 
 const seconds = z.coerce.number().min(0.1).max(300)

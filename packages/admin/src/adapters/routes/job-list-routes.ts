@@ -9,9 +9,10 @@ import type { Scope } from '../../options.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { filters, selectionOf } from './job-filters.ts'
 import { failedStores, restriction } from './job-gaps.ts'
-import { listJobs } from './job-list.ts'
+import { listJobs } from './job-lookup.ts'
 import {
   counts,
+  flag,
   groups,
   isRestricted,
   keptState,
@@ -26,7 +27,6 @@ const pageDefault = 100
 const pageMax = 1_000
 
 const application = z.string().min(1).optional()
-const flag = z.enum(['true', 'false']).optional()
 
 /** Routes that list and count the jobs in the stores. */
 export function jobListRoutes(service: AdminService): readonly ApiRoute[] {

@@ -1,11 +1,17 @@
-/** Finds single jobs for the job routes. Each `require` function throws a 404 problem for an unknown job. */
+/** Finds and lists jobs for the job routes. Each `require` function throws a 404 problem for an unknown job. */
 
-import type { JobResult, KeptJob } from '../../core/job.ts'
+import type { JobListOptions } from '@nodosum/kernel/internal'
+import type { JobPage, JobResult, KeptJob } from '../../core/job.ts'
 import type { AdminService } from '../../driver/admin-service.ts'
 import type { Deadline } from '../../driver/deadline.ts'
 import { payloadRefusals } from '../../driver/job-redaction.ts'
+import type { JobInspector } from '../../ports.ts'
+import { previewLine } from '../payload-preview.ts'
 import { notFound, Problem } from '../problem.ts'
 import { failedStores } from './job-gaps.ts'
+
+/** A preview needs the whole payload decoded, so this bounds the cost of a page. */
+const previewedBytesMax = 32_768
 
 export async function requireJob(service: AdminService, id: string): Promise<KeptJob> {
   return (await findJob(service, id)) ?? unknownJob(service, id)
@@ -52,4 +58,20 @@ function unknownJob(service: AdminService, id: string): never {
     ({ node, reason }) => ` Not searched on ${node}: ${reason}.`,
   )
   throw notFound('ERR_NODOSUM_NO_TARGET', detail + others.join(''))
+}
+
+/** Reads one page, with own ids and previews. The rows still have to pass `redactJobs`. */
+export async function listJobs(
+  lister: Pick<JobInspector, 'list'>,
+  query: JobListOptions,
+): Promise<JobPage<KeptJob>> {
+  const page = await (query.withPayloads
+    ? lister.list(query, previewedBytesMax)
+    : lister.list(query))
+  const jobs = page.jobs.map(({ id, payload, ...job }) => ({
+    ...job,
+    ownId: job.ownId ?? (id === job.messageId ? undefined : id),
+    preview: payload === undefined ? undefined : previewLine(payload),
+  }))
+  return { ...page, jobs }
 }

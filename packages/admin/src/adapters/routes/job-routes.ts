@@ -1,23 +1,23 @@
 import { z } from 'zod'
 import type { KeptJob } from '../../core/job.ts'
-import { mergeJobReports } from '../../core/job-overview.ts'
+import { mergeJobReports, takesWork } from '../../core/job-overview.ts'
 import type { AdminService } from '../../driver/admin-service.ts'
+import type { Deadline } from '../../driver/deadline.ts'
 import { readJobData } from '../../driver/job-data.ts'
 import { redactJobErrors, redactJobs } from '../../driver/job-redaction.ts'
 import { pausedQueues } from '../../driver/paused-queues.ts'
-import { probeStoredSchedules } from '../../driver/schedule-report.ts'
-import { askWorkerLimits } from '../../driver/worker-limits.ts'
+import { hasStoredSchedules } from '../../driver/schedule-report.ts'
+import type { Scope } from '../../options.ts'
 import type { ClusterJobs } from '../../ports.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { jsonDescription, toJson } from '../json-values.ts'
 import { Problem } from '../problem.ts'
 import { maxDateMs } from './job-filters.ts'
-import { restriction } from './job-gaps.ts'
+import { outsidersOf, restriction } from './job-gaps.ts'
 import { jobListRoutes } from './job-list-routes.ts'
 import { requireJob, requireJobByOwnId, requireResult } from './job-lookup.ts'
-import { keptJob, overview, result } from './job-schemas.ts'
+import { flag, keptJob, overview, result } from './job-schemas.ts'
 import { jobSearchRoutes } from './job-search-routes.ts'
-import { outsidersOf } from './outsiders.ts'
 
 const path = '/api/v1/jobs'
 
@@ -32,6 +32,11 @@ const changed = {
 
 /** Routes for the jobs of the whole cluster. */
 export function jobRoutes(service: AdminService): readonly ApiRoute[] {
+  const shown = async (
+    job: KeptJob,
+    scopes: readonly Scope[],
+    deadline: Deadline,
+  ): Promise<Response> => Response.json((await redactJobs(service, [job], scopes, deadline))[0])
   return [
     apiRoute({
       method: 'get',
@@ -43,17 +48,14 @@ export function jobRoutes(service: AdminService): readonly ApiRoute[] {
         'Get the latest job counts, the throughput and the most frequent errors from memory, and the paused queues.',
       query: z.object({
         recentOf: application.describe('The application whose last completed jobs to include'),
-        limits: z
-          .enum(['true', 'false'])
-          .optional()
-          .describe('Ask the workers which limits keep them from taking jobs'),
+        limits: flag.describe('Ask the workers which limits keep them from taking jobs'),
       }),
       answer: { description: 'The jobs of the nodes that responded', schema: overview },
       run: async ({ deadline, query, scopes }) => {
-        const [{ reports, missing }, pauses, schedules, limitsOf] = await Promise.all([
+        const [{ reports, missing }, pauses, hasStored, limitsOf] = await Promise.all([
           service.node.jobInspector.reports(query.recentOf),
           pausedQueues(service, deadline),
-          probeStoredSchedules(service, deadline),
+          hasStoredSchedules(service, deadline),
           query.limits === 'true' ? askWorkerLimits(service) : null,
         ])
         const found = mergeJobReports(reports, missing, service.node.members())
@@ -71,7 +73,7 @@ export function jobRoutes(service: AdminService): readonly ApiRoute[] {
             limits: limitsOf?.(one.application),
           })),
           ...pauses,
-          ...schedules,
+          ...(hasStored && { hasStoredSchedules: true }),
           ...outsidersOf(service),
           ...restriction(service),
         })
@@ -83,15 +85,8 @@ export function jobRoutes(service: AdminService): readonly ApiRoute[] {
       scope: 'read',
       summary: 'Get a job by its message id, also a finished one that is kept.',
       answer: { description: 'The job, with its failures', schema: keptJob },
-      run: async ({ deadline, path: { message = '' }, scopes }) => {
-        const [found] = await redactJobs(
-          service,
-          [await requireJob(service, message)],
-          scopes,
-          deadline,
-        )
-        return Response.json(found)
-      },
+      run: async ({ deadline, path: { message = '' }, scopes }) =>
+        await shown(await requireJob(service, message), scopes, deadline),
     }),
     apiRoute({
       method: 'get',
@@ -101,15 +96,8 @@ export function jobRoutes(service: AdminService): readonly ApiRoute[] {
       summary: "Get the latest job with the caller's own id.",
       query: z.object({ application: text, method: text, id: text }),
       answer: { description: 'The job, with its failures', schema: keptJob },
-      run: async ({ deadline, query, scopes }) => {
-        const [found] = await redactJobs(
-          service,
-          [await requireJobByOwnId(service, query)],
-          scopes,
-          deadline,
-        )
-        return Response.json(found)
-      },
+      run: async ({ deadline, query, scopes }) =>
+        await shown(await requireJobByOwnId(service, query), scopes, deadline),
     }),
     apiRoute({
       method: 'get',
@@ -216,4 +204,23 @@ function describeConflict({ state }: KeptJob): string {
     return 'it is running. If it hangs, restart its worker to retry it, or stop it to delete it'
   if (state === 'dead') return 'it is a dead letter; replay or purge it instead'
   return `its state has just changed to ${state}; try again`
+}
+
+/** Asks each worker once, from its memory. The function that it resolves with gives the `limits` of an application. */
+async function askWorkerLimits({
+  node,
+}: AdminService): Promise<(application: string) => (string | null)[]> {
+  const workers = node.members().filter((one) => takesWork(one) && one.applications.length > 0)
+  const answers = await Promise.all(
+    workers.map(async ({ nodeId, applications }) => ({
+      applications,
+      reached: await node.jobInspector.limitsOf(nodeId),
+    })),
+  )
+  return (application) =>
+    answers.flatMap(({ applications, reached }) =>
+      reached === null || !applications.includes(application)
+        ? []
+        : [reached.find((one) => one.application === application)?.limit ?? null],
+    )
 }

@@ -6,16 +6,11 @@ import { z } from 'zod'
 import type { JobGroups, JobPage, JobResult, KeptJob } from '../../core/job.ts'
 import type { JobOverview } from '../../core/job-overview.ts'
 import { jsonDescription } from '../json-values.ts'
-import { outsiders } from './outsiders.ts'
+import { at } from '../report-schemas.ts'
+import { outsiders } from './job-gaps.ts'
 
-const at = z.number().describe('Unix time in milliseconds')
-export const state: z.ZodType<JobState> = z.enum([
-  'waiting',
-  'delayed',
-  'running',
-  'retrying',
-  'dead',
-])
+export const jobStates = ['waiting', 'delayed', 'running', 'retrying', 'dead'] as const
+export const state: z.ZodType<JobState> = z.enum(jobStates)
 export const keptState: z.ZodType<'completed' | 'cancelled'> = z.enum(['completed', 'cancelled'])
 export const missing: z.ZodType<readonly MissingNode[]> = z
   .array(z.object({ node: z.string(), reason: z.string() }))
@@ -27,6 +22,14 @@ export const isRestricted: z.ZodType<true | undefined> = z
   .describe(
     'Set if the access rules limit this node to the jobs that it may send. Others are omitted.',
   )
+
+export const next: z.ZodType<string | null> = z
+  .string()
+  .nullable()
+  .describe('The `after` cursor for the next page; null on the last page')
+
+/** A boolean in a query string. */
+export const flag: z.ZodOptional<z.ZodType<'true' | 'false'>> = z.enum(['true', 'false']).optional()
 
 export const methodName: z.ZodString = z
   .string()
@@ -98,10 +101,7 @@ export const result: z.ZodType<JobResult> = z.object({
 
 export const page: z.ZodType<JobPage<KeptJob>> = z.object({
   jobs: z.array(keptJob),
-  next: z
-    .string()
-    .nullable()
-    .describe('The `after` cursor for the next page; null on the last page'),
+  next,
   missing: missing.optional(),
   isRestricted,
 })

@@ -1,14 +1,12 @@
 import { z } from 'zod'
 import type { JobMatches, JobMethods, JobPage, KeptJob } from '../../core/job.ts'
-import { isPresent } from '../../core/node-report.ts'
-import type { AdminService } from '../../driver/admin-service.ts'
+import { type AdminService, runningApplications } from '../../driver/admin-service.ts'
 import { redactJobs } from '../../driver/job-redaction.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { labelBytesMax } from './job-filters.ts'
 import { failedStores, restriction } from './job-gaps.ts'
-import { listJobs } from './job-list.ts'
-import { findJob } from './job-lookup.ts'
-import { isRestricted, keptJob, methodName, missing } from './job-schemas.ts'
+import { findJob, listJobs } from './job-lookup.ts'
+import { flag, isRestricted, keptJob, methodName, missing } from './job-schemas.ts'
 
 /** An own id is stored as a hash with its method, so each method costs a lookup. */
 const lookupsMax = 500
@@ -28,16 +26,10 @@ const searchQuery = z.object({
   method: methodName
     .optional()
     .describe('With `application`: a method to search even if no worker has it'),
-  related: z
-    .enum(['true', 'false'])
-    .optional()
-    .describe(
-      'With the payloads scope: add jobs of the stored schedule or the group of that name. Default: only if no job has the id',
-    ),
-  previews: z
-    .enum(['true', 'false'])
-    .optional()
-    .describe('Add the start of the payloads of those jobs'),
+  related: flag.describe(
+    'With the payloads scope: add jobs of the stored schedule or the group of that name. Default: only if no job has the id',
+  ),
+  previews: flag.describe('Add the start of the payloads of those jobs'),
 })
 
 type SearchQuery = z.output<typeof searchQuery>
@@ -107,11 +99,7 @@ async function findMethods(service: AdminService): Promise<JobMethods> {
     ? reports.flatMap((report) => report.counts)
     : await service.node.jobs.count({}).catch(() => [])
   const stored = counts.map(({ application }) => application)
-  const running = service.node
-    .members()
-    .filter(isPresent)
-    .flatMap(({ applications }) => applications)
-  const applications = [...new Set([...stored, ...running])]
+  const applications = [...new Set([...stored, ...runningApplications(service.node)])]
     .filter((name) => !/^(nodosum|schedule)\./.test(name))
     .sort()
   const named = await Promise.all(applications.map((name) => inspector.methods(name)))

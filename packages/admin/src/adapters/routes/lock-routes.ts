@@ -4,8 +4,8 @@ import type { AdminService } from '../../driver/admin-service.ts'
 import { readClusterLocks, revokeLock } from '../../driver/cluster-locks.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { Problem } from '../problem.ts'
+import { at } from '../report-schemas.ts'
 
-const at = z.number().describe('Unix time in milliseconds')
 const node = z.string()
 const problem = z.string().nullable()
 const reasons = z.array(z.object({ node, reason: z.string() }))

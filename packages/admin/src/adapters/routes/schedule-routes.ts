@@ -6,12 +6,12 @@ import { pausedQueues } from '../../driver/paused-queues.ts'
 import { declaredNames, hasStoredSchedules, readSchedules } from '../../driver/schedule-report.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { notFound, unavailable } from '../problem.ts'
-import { failure, paused } from './job-schemas.ts'
-import { outsiders, outsidersOf } from './outsiders.ts'
+import { at } from '../report-schemas.ts'
+import { outsiders, outsidersOf } from './job-gaps.ts'
+import { failure, paused, state } from './job-schemas.ts'
 import { storedScheduleRoutes } from './stored-schedule-routes.ts'
 
 const path = '/api/v1/schedules'
-const at = z.number().describe('Unix time in milliseconds')
 
 const schedule: z.ZodType<ScheduleReport['schedules'][number]> = z.object({
   name: z.string(),
@@ -31,7 +31,7 @@ const schedule: z.ZodType<ScheduleReport['schedules'][number]> = z.object({
     .nullable(),
   current: z
     .object({
-      state: z.enum(['waiting', 'delayed', 'running', 'retrying', 'dead']),
+      state,
       attempts: z.int(),
       acceptedMs: at,
       runAtMs: at.nullable(),

@@ -5,11 +5,11 @@ import type { AdminService } from '../../driver/admin-service.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { jsonDescription, toJson } from '../json-values.ts'
 import { notFound, Problem } from '../problem.ts'
+import { at } from '../report-schemas.ts'
 import { restriction } from './job-gaps.ts'
-import { isRestricted, methodName } from './job-schemas.ts'
+import { isRestricted, jobStates, methodName, next } from './job-schemas.ts'
 
 const path = '/api/v1/stored-schedules'
-const at = z.number().describe('Unix time in milliseconds')
 const storedPageMax = 100
 const text = z.string().min(1).optional()
 
@@ -29,16 +29,7 @@ const storedPage: z.ZodType<StoredSchedulePage> = z.object({
       lastRun: z
         .object({
           messageId: z.string(),
-          state: z.enum([
-            'waiting',
-            'delayed',
-            'running',
-            'retrying',
-            'dead',
-            'completed',
-            'cancelled',
-            'unknown',
-          ]),
+          state: z.enum([...jobStates, 'completed', 'cancelled', 'unknown']),
           plannedMs: at,
           finishedMs: at.optional(),
           durationMs: z.number().optional(),
@@ -48,10 +39,7 @@ const storedPage: z.ZodType<StoredSchedulePage> = z.object({
         .describe('Its newest job, if that was recorded'),
     }),
   ),
-  next: z
-    .string()
-    .nullable()
-    .describe('The `after` cursor for the next page; null on the last page'),
+  next,
   isRestricted,
 })
 
