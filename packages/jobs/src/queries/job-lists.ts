@@ -185,8 +185,8 @@ export class JobLists {
   async #listNewest(page: JobPageOptions): Promise<JobList> {
     checkCallOptions('jobs.list(page)', page, newestOptions)
     const { probeTimeoutMs, payloadBytesMax } = this.#dependencies
-    const { state = sourceStates.pending, withPayloads, limit = 100, after } = page
-    const { application, method } = page
+    const { application, method, withPayloads, limit = 100, after } = page
+    const { state = sourceStates.pending } = page
     const filter = { states: [state].flat(), application, method, selection: givenSelection(page) }
     const stores = await this.#stores.all(probeTimeoutMs)
     const { jobs, next, isRestricted } = await mergeNewest(
