@@ -52,9 +52,8 @@ export function createAdapter(node: Node, options: SocketIoOptions = {}): Socket
     const message = `createAdapter: requestTimeoutMs is ${requestTimeoutMs}, but must be from 1 to ${timerMaxMs}`
     throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
   }
-  const byName = servers.get(node) ?? new Map<string, ClusterServer>()
-  const server = byName.get(name) ?? new ClusterServer(node, name, options)
-  servers.set(node, byName.set(name, server))
+  const byName = servers.getOrInsert(node, new Map())
+  const server = byName.getOrInsertComputed(name, () => new ClusterServer(node, name, options))
   return class extends NamespaceAdapter {
     static readonly ready = server.channel.ready
 

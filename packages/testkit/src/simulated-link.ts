@@ -129,11 +129,7 @@ export class SimulatedLink {
     if (this.#isBroken) return 0
     const lanes = this.#lanes[side]
     const key = 'stream' in segment ? segment.stream : -1
-    let lane = lanes.get(key)
-    if (lane === undefined) {
-      lane = { queue: [], held: 0, lastMs: 0 }
-      lanes.set(key, lane)
-    }
+    const lane = lanes.getOrInsert(key, { queue: [], held: 0, lastMs: 0 })
     lane.queue.push({ segment, sentMs: this.#scheduler.nowMs() })
     return this.#transmit(side, key, lane)
   }

@@ -40,9 +40,7 @@ const meters = new WeakMap<Scheduler, LoopMeter>()
 
 /** The scheduler's one meter. It sets no timer until it is asked to. */
 export function loopMeterOf(scheduler: Scheduler): LoopMeter {
-  const meter = meters.get(scheduler) ?? new LoopMeter(scheduler)
-  meters.set(scheduler, meter)
-  return meter
+  return meters.getOrInsertComputed(scheduler, () => new LoopMeter(scheduler))
 }
 
 /**

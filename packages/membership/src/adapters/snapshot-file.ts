@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { mkdir, rename } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { type ErrorCode, NodosumError } from '@nodosum/kernel'
@@ -100,7 +100,7 @@ function damaged(problem: string): Defect {
 }
 
 function checksum(ofVersion: number, body: string): string {
-  return createHash('sha256').update(`${ofVersion}\n${body}`).digest('hex')
+  return hash('sha256', `${ofVersion}\n${body}`)
 }
 
 async function renameUnusable(

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { isPlainObject } from '@nodosum/kernel/internal'
 
 /** Only the end of a name counts, because `user-agent` or `account-token` may change between repeats. */
@@ -30,8 +30,7 @@ export function callerOf(headers: object, locals: object, listed: readonly strin
   search(headers, 0)
   search(locals, 1)
   if (found.size === 0) return ''
-  const hash = createHash('sha256').update([...found].sort().join())
-  return hash.digest().toString('base64url', 0, 16)
+  return hash('sha256', [...found].sort().join(), 'buffer').toString('base64url', 0, 16)
 }
 
 function wordsOf(name: string): string {

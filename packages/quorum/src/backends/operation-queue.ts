@@ -17,9 +17,7 @@ export class OperationQueue {
   #isStarting = false
 
   add(operation: QueuedOperation): void {
-    const queue = this.#byKey.get(operation.key) ?? new Set()
-    this.#byKey.set(operation.key, queue.add(operation))
-    this.#advance(queue)
+    this.#advance(this.#byKey.getOrInsert(operation.key, new Set()).add(operation))
   }
 
   remove(operation: QueuedOperation): void {

@@ -116,8 +116,7 @@ export class RegisterService {
     const isOver = (): boolean => this.#isClosed || signal?.aborted === true
     let hint = newAbortController()
     const wake = (): void => hint.abort()
-    const watchers = this.#watchers.get(name) ?? new Set()
-    this.#watchers.set(name, watchers.add(wake))
+    const watchers = this.#watchers.getOrInsert(name, new Set()).add(wake)
     signal?.addEventListener('abort', wake)
     try {
       for (let last: number | undefined; !isOver(); hint = newAbortController()) {

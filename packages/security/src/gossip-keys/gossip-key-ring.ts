@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { NodosumError } from '@nodosum/kernel'
 import { configInvalid } from '../core/config-invalid.ts'
 import { decodeSharedKeys, encodeSharedKeys, sharedKeysMax } from '../core/key-ring-codec.ts'
@@ -165,7 +165,7 @@ export class GossipKeyRing {
 
   /** Returns a hash of the replicated keys. The hash is not secret. */
   digest(): Uint8Array {
-    return createHash('sha256').update(this.shared()).digest().subarray(0, 16)
+    return hash('sha256', this.shared(), 'buffer').subarray(0, 16)
   }
 }
 

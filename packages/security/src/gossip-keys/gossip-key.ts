@@ -1,4 +1,4 @@
-import { createHash, createSecretKey, type KeyObject, randomBytes } from 'node:crypto'
+import { createSecretKey, hash, type KeyObject, randomBytes } from 'node:crypto'
 import type { NodosumError } from '@nodosum/kernel'
 import { configInvalid } from '../core/config-invalid.ts'
 
@@ -44,7 +44,7 @@ export function parseGossipKey(text: string, where: string): GossipKey {
 
 /** Creates a key from 32 bytes, then zeroes those bytes. */
 export function gossipKeyOf(bytes: Uint8Array): GossipKey {
-  const id = createHash('sha256').update(bytes).digest().toString('hex', 0, 4)
+  const id = hash('sha256', bytes, 'buffer').toString('hex', 0, 4)
   const secret = createSecretKey(bytes)
   bytes.fill(0)
   return { id, secret }

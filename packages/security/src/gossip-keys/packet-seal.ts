@@ -1,8 +1,8 @@
 import {
   createCipheriv,
   createDecipheriv,
-  createHash,
   createSecretKey,
+  hash,
   hkdfSync,
   type KeyObject,
 } from 'node:crypto'
@@ -239,5 +239,5 @@ class AesPacketSeal implements PacketSeal {
 
 /** Hashes a recipient name. Never returns 0, because 0 addresses any node. */
 function recipientOf(name: string): number {
-  return createHash('sha256').update(name).digest().readUInt32LE(0) || 1
+  return hash('sha256', name, 'buffer').readUInt32LE(0) || 1
 }

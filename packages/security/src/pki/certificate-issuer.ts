@@ -1,5 +1,5 @@
 /** Issues X.509 certificates with P-256 keys (RFC 5280). node:crypto signs them, but cannot encode them. */
-import { createHash, type KeyObject, randomBytes, sign, X509Certificate } from 'node:crypto'
+import { hash, type KeyObject, randomBytes, sign, X509Certificate } from 'node:crypto'
 import {
   alternativeNamesExtension,
   basicConstraintsExtension,
@@ -124,8 +124,10 @@ function subjectKeyId(publicKey: KeyObject): Buffer {
   )
   info.next(derTags.sequence)
   const bits = info.next(derTags.bitString).content.subarray(1)
-  const hash = createHash('sha1').update(bits).digest()
-  return extension(subjectKeyIdExtension, element(derTags.octetString, hash))
+  return extension(
+    subjectKeyIdExtension,
+    element(derTags.octetString, hash('sha1', bits, 'buffer')),
+  )
 }
 
 function extension(id: string, value: Uint8Array): Buffer {

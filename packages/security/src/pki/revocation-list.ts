@@ -1,4 +1,4 @@
-import { constants, createHash, type KeyObject, verify } from 'node:crypto'
+import { constants, hash, type KeyObject, verify } from 'node:crypto'
 import { configInvalid } from '../core/config-invalid.ts'
 import { quote } from '../core/leaf-policy.ts'
 import type { RevocationFields } from '../core/revocation-fields.ts'
@@ -152,7 +152,7 @@ export function carryOver<List extends RevocationList>(
 /** Identifies a CA by key, not by name, so that a series survives the renewal of the CA certificate. */
 export function seriesPrefix({ publicKey }: ParsedCertificate): string {
   const der = publicKey.export({ type: 'spki', format: 'der' })
-  return `${createHash('sha256').update(der).digest('hex')} `
+  return `${hash('sha256', der)} `
 }
 
 /** Combines the serial numbers of both lists with the dates of the newer one. */

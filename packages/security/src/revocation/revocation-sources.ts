@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { isDeepStrictEqual } from 'node:util'
 import type { ClusterName, Logger, NodosumError, Scheduler, TimerHandle } from '@nodosum/kernel'
 import { errorFields, redactUrl } from '@nodosum/kernel/internal'
@@ -316,7 +316,7 @@ function isUrl(source: string): boolean {
 
 /** Hashes a source, because keys are saved and a URL may contain credentials. */
 function keyOf(source: string): string {
-  return createHash('sha256').update(source).digest('hex')
+  return hash('sha256', source)
 }
 
 function nameOf(source: string): string {

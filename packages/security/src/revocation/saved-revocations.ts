@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { mkdir, rename, unlink } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import type { Logger, Scheduler, TimerHandle } from '@nodosum/kernel'
@@ -95,7 +95,7 @@ function ignoreMissing(error: NodeJS.ErrnoException): void {
 }
 
 function headerOf(body: string): string {
-  return `nodosum-revocation-lists 1 ${createHash('sha256').update(body).digest('hex')}`
+  return `nodosum-revocation-lists 1 ${hash('sha256', body)}`
 }
 
 function encode(sources: ListsBySource): string {
@@ -118,8 +118,8 @@ function decode(text: string): ListsBySource {
   if (header !== headerOf(body)) throw new Error('wrong version or checksum')
   const sources = new Map<string, Map<string, RevocationList>>()
   for (const { source, series, serialNumbers, ...list } of JSON.parse(body) as SavedList[]) {
-    const lists = sources.get(source) ?? new Map<string, RevocationList>()
-    sources.set(source, lists.set(series, { ...list, serialNumbers: new Set(serialNumbers) }))
+    const lists = sources.getOrInsert(source, new Map())
+    lists.set(series, { ...list, serialNumbers: new Set(serialNumbers) })
   }
   return sources
 }

@@ -2,7 +2,7 @@
  * CRLs of intermediates that a node does not have in its own files: siblings of its intermediate, and
  * earlier or later keys of it. Such a list revokes nothing until a verified peer presents its signer.
  */
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { sameBytes } from '../core/certificate-fields.ts'
 import { quote } from '../core/leaf-policy.ts'
 import { type RevocationFields, readRevocationFields } from '../core/revocation-fields.ts'
@@ -58,7 +58,7 @@ export function readSourceLists(
     const signer = signers.find(({ publicKey }) => isSignedBy(fields, publicKey))
     if (signer !== undefined) addSigned(lists, fields, signer, pathOf([signer, ...learned]))
     else if (mayBeSibling(fields, configured))
-      lists.set(createHash('sha256').update(fields.der).digest('hex'), unverifiedList(fields))
+      lists.set(hash('sha256', fields.der), unverifiedList(fields))
     else throw unknownSigner(name)
   }
   const [own, all] = [configured.map(seriesPrefix), signers.map(seriesPrefix)]
@@ -87,9 +87,9 @@ export function verifyWithIssuers(lists: SourceLists, issuersPem: string): Sourc
     const issuers = certificatesOf(issuersPem)
     const signer = fields && issuers.find(({ publicKey }) => isSignedBy(fields, publicKey))
     if (fields === undefined || signer === undefined) {
-      const tried = triedIssuers.get(list) ?? new Set()
+      const tried = triedIssuers.getOrInsert(list, new Set())
       if (tried.size === triedIssuersMax) tried.clear()
-      triedIssuers.set(list, tried.add(issuersPem))
+      tried.add(issuersPem)
       continue
     }
     next ??= new Map(lists)

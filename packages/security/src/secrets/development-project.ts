@@ -2,7 +2,7 @@
  * Lets the development processes of one project agree on their development directories. The first process
  * decides: `nodosum dev` chooses temporary ones, and a node that was started directly chooses the user's.
  */
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { existsSync, realpathSync } from 'node:fs'
 import { readFile, rm, rmdir } from 'node:fs/promises'
 import { homedir, tmpdir } from 'node:os'
@@ -50,9 +50,9 @@ export class DevelopmentProject {
     const here = packageOf(process.cwd())
     const folder = script && existsSync(script) ? realpathSync(dirname(resolve(script))) : here
     const project = (folder + sep).startsWith(here + sep) ? here : packageOf(folder)
-    const hash = createHash('sha256').update(`${homedir()}\0${project}`).digest('hex')
+    const digest = hash('sha256', `${homedir()}\0${project}`)
     // The name is short because the directory holds a socket, whose path is limited to about 100 bytes.
-    this.directory = join(tmpdir(), `nodosum-${hash.slice(0, 10)}`)
+    this.directory = join(tmpdir(), `nodosum-${digest.slice(0, 10)}`)
     this.temporaryRoot = join(this.directory, 'clusters')
     this.#file = join(this.directory, 'processes.json')
   }

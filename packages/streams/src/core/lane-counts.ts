@@ -31,9 +31,7 @@ export class LaneCounts {
     this.#opened += 1
     const isNamed = this.#openedBy.size < applicationsMax || this.#openedBy.has(application)
     const name = isNamed ? application : '(other)'
-    const counts = this.#openedBy.get(name) ?? { messages: 0, requests: 0, streams: 0 }
-    counts[kind] += 1
-    this.#openedBy.set(name, counts)
+    this.#openedBy.getOrInsert(name, { messages: 0, requests: 0, streams: 0 })[kind] += 1
   }
 
   closed(openForMs: number): void {

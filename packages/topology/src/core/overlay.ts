@@ -112,12 +112,7 @@ export class Overlay {
   }
 
   #ringsOf(cohort: string | null): HashRings {
-    let rings = this.#rings.get(cohort)
-    if (rings === undefined) {
-      rings = new HashRings()
-      this.#rings.set(cohort, rings)
-    }
-    return rings
+    return this.#rings.getOrInsertComputed(cohort, () => new HashRings())
   }
 
   #leave(node: NodeId, cohort: string | null): void {

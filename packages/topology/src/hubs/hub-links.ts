@@ -132,12 +132,7 @@ export class HubLinks {
     const intervalMs = linkIntervalsMs[Math.min(working, linkIntervalsMs.length - 1)] as number
     const spreadMs = intervalMs * all.filter(usesHubs).length
     for (const peer of chosen) {
-      const hub = this.#hubs.get(peer) ?? {
-        readyMs: Number.POSITIVE_INFINITY,
-        isDown: false,
-        dial: null,
-      }
-      this.#hubs.set(peer, hub)
+      const hub = this.#hubs.getOrInsert(peer, { readyMs: Infinity, isDown: false, dial: null })
       // The loss of further hubs makes a successor more urgent.
       if (hub.readyMs <= nowMs + spreadMs) continue
       hub.readyMs = nowMs + spreadMs

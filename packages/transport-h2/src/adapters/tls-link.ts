@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type { TLSSocket } from 'node:tls'
@@ -106,7 +106,7 @@ export class TlsLink implements Link {
     const own = `${hostOf(raw.localAddress)} ${raw.localPort}`
     const peers = `${hostOf(raw.remoteAddress)} ${raw.remotePort}`
     const ends = this.#role === 'dialer' ? `${own} ${peers}` : `${peers} ${own}`
-    return createHash('sha256').update(ends).digest().subarray(0, 8)
+    return hash('sha256', ends, 'buffer').subarray(0, 8)
   }
 
   probeInKernel(afterMs: number): void {

@@ -1,4 +1,4 @@
-import { createHash, randomUUID } from 'node:crypto'
+import { hash, randomUUID } from 'node:crypto'
 import {
   lstatSync,
   mkdirSync,
@@ -35,7 +35,7 @@ export interface Sibling extends WorkerRecord {
 
 const fileName = /^[0-9a-f]+\.(\d+)\.([0-9a-f]+)\.[\w-]+\.(json|new)$/
 
-const hash = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 12)
+const shortHash = (text: string): string => hash('sha256', text).slice(0, 12)
 
 /**
  * The live workers of one cluster under one process manager, as one file each in a temporary directory. File
@@ -54,12 +54,12 @@ export class WorkerRegistry {
 
   /** @throws a file system error */
   static async open(cluster: string, managerId: string): Promise<WorkerRegistry> {
-    const scope = hash(`${process.getuid?.()} ${await pidNamespace()}`)
+    const scope = shortHash(`${process.getuid?.()} ${await pidNamespace()}`)
     const startTime = await processStartTime(process.pid)
     const registry = new WorkerRegistry(
       join(tmpdir(), `nodosum-workers-${scope}`),
-      hash(`${cluster} ${managerId}`),
-      startTime === undefined ? '0' : hash(startTime),
+      shortHash(`${cluster} ${managerId}`),
+      startTime === undefined ? '0' : shortHash(startTime),
     )
     await registry.#removeStale()
     return registry
@@ -99,7 +99,8 @@ export class WorkerRegistry {
       if (pid === undefined) continue
       if (processIsAlive(Number(pid))) {
         const startTime = await processStartTime(Number(pid))
-        if (startTime === undefined || recorded === '0' || hash(startTime) === recorded) continue
+        if (startTime === undefined || recorded === '0' || shortHash(startTime) === recorded)
+          continue
       }
       rmSync(join(this.#directory, file), { force: true })
     }

@@ -1,5 +1,5 @@
 /** The options that no two processes can share, and each worker's values for them. */
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { basename, dirname, join, resolve } from 'node:path'
 import type { WorkerConfig } from '../worker-config.ts'
 
@@ -36,7 +36,7 @@ export function resourcesOf(config: WorkerConfig): Resources {
     identity:
       identity?.match === 'cluster' || typeof certificate !== 'string'
         ? undefined
-        : createHash('sha256').update(certificate).digest('hex'),
+        : hash('sha256', certificate),
     listen: address(config.listen),
     admin: admin && address(admin),
     dataDirectory: dataDirectory === undefined ? undefined : resolve(dataDirectory),
