@@ -37,10 +37,10 @@ const anyTarget: Target = { kind: 'any', key: null }
  * method returns, so calls keep their order.
  */
 export function contractCalls(
-  environment: Pick<Environment, 'codec' | 'outbox' | 'scheduler' | 'waits'>,
+  environment: Environment,
   application: (id: string) => Application,
 ): TypedCalls {
-  const { codec, outbox, scheduler } = environment
+  const { codec, jobs, scheduler } = environment
   const contracts = new WeakMap<RequestMethod, RequestContract>()
 
   /** Validates a received value. @throws `PAYLOAD_INVALID`, as a rejection if the schema is async */
@@ -137,7 +137,7 @@ export function contractCalls(
         const waiting = { leftMs, signal: options?.signal }
         const captured = awaitValidation(environment, method, 'payload', validation, waiting)
         const copy = copiedOptions(options)
-        return withBoundTransaction(outbox.binder, copy, (bound) =>
+        return withBoundTransaction(jobs.outbox.binder, copy, (bound) =>
           captured.then((snapshot) => deliver(lane, snapshot, bound, method)),
         )
       } catch (error) {

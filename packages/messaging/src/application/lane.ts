@@ -205,7 +205,7 @@ export class Lane {
     declared: MessageMethod | undefined,
     isBroadcast: boolean,
   ): (to: Target) => Promise<string> {
-    const [{ application }, { calls }] = [this.handlers, this.environment.outbox]
+    const [{ application }, { calls }] = [this.handlers, this.environment.jobs]
     const payload = toOwnedPayload(encoded)
     return (to) =>
       calls.storeMessage({
@@ -404,7 +404,7 @@ export class Lane {
     declared?: MessageMethod,
   ): Promise<ReadonlyMap<string, Outcome>> {
     const { environment } = this
-    const { directory, self, outbox, messageBytesMax, scheduler } = environment
+    const { directory, self, jobs, messageBytesMax, scheduler } = environment
     const { application, policy } = this.handlers
     const payload = environment.codec.encode(given)
     const { correlationId, signal, confirm = 'accepted' } = options
@@ -434,7 +434,7 @@ export class Lane {
     const waitMs = options.timeoutMs ?? policy.settings.sendTimeoutMs
     if (isStored) {
       // Fail if no store is configured, even with no receivers, so that the mistake shows up early.
-      if (targets.length + absent.length === 0) await outbox.open()
+      if (targets.length + absent.length === 0) await jobs.outbox.open()
       const store = this.#storer(payload, options, method, declared, true)
       const waiting = { confirm, signal, timeoutMs: waitMs }
       return await this.durable.send(targets, absent, store, waiting)

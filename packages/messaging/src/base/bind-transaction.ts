@@ -1,4 +1,5 @@
 import type { DatabaseClient, StoreSource } from '@nodosum/kernel'
+import { copyOf } from './copied-options.ts'
 
 export type TransactionBinder = Pick<StoreSource, 'bindTransaction'>
 
@@ -16,8 +17,6 @@ export function withBoundTransaction<Options, Result>(
   return store.bindTransaction(given, (transaction) => {
     if (transaction === given) return call(options)
     // Options may inherit defaults from a prototype.
-    const copy = {} as Options
-    for (const name in options) copy[name] = options[name]
-    return call({ ...copy, transaction })
+    return call({ ...copyOf(options as Options & object), transaction })
   })
 }

@@ -21,7 +21,7 @@ import {
 import type { BroadcastOptions, LaneOptions, RequestOptions, SendOptions } from './call-options.ts'
 import { copyOf } from './copied-options.ts'
 import { invalid } from './failure.ts'
-import { checkBackoff, jobOptions, transactionOptions } from './job-options.ts'
+import { checkBackoff, integer, jobOptions, transactionOptions } from './job-options.ts'
 import { checkRule, isRuleLike } from './rule-checks.ts'
 
 const calls = {
@@ -33,12 +33,7 @@ const calls = {
 
 type Guaranteed = Pick<SendOptions, 'guarantee'>
 
-const attemptsLimit = 100
-
-const callAttempts: CallOption = {
-  takes: `an integer from 1 to ${attemptsLimit}`,
-  accepts: (value) => Number.isInteger(value) && isWithin(value as number, 1, attemptsLimit),
-}
+const callAttempts = integer(1, 100)
 
 const headerName = /^[A-Za-z0-9._-]+$/
 
@@ -69,10 +64,6 @@ const metadataOptions: CallOptions = new Map([
 function isHeader([name, value]: [string, unknown]): boolean {
   if (!headerName.test(name) || name.length > headerNameBytesMax) return false
   return isHeaderText(value, headerValueBytesMax)
-}
-
-function isWithin(value: number, min: number, max: number): boolean {
-  return value >= min && value <= max
 }
 
 const jobOnly = [...jobOptions.keys(), 'notBefore', 'orderingKey'] as (keyof SendOptions)[]

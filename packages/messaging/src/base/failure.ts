@@ -1,5 +1,4 @@
-import type { HandledKey } from '@nodosum/kernel'
-import { type ErrorCode, isNodosumError, NodosumError } from '@nodosum/kernel'
+import { type ErrorCode, type HandledKey, isNodosumError, NodosumError } from '@nodosum/kernel'
 import type { EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
 import {
   errorCatalog,
@@ -174,6 +173,10 @@ export function keyReused({ application, key }: HandledKey): ReadyFailure {
 
 export function invalid(message: string): NodosumError {
   return new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
+}
+
+export function nodeClosed(): NodosumError {
+  return new NodosumError('ERR_NODOSUM_SHUT_DOWN', 'this node is closed')
 }
 
 /** Builds the error for a call that exceeds a local limit. */

@@ -51,7 +51,7 @@ export function integer(min: number, max: number): CallOption {
 /** Upper limit of `expiresInMs`: one year. */
 const expiresInMsLimit = 31_536_000_000
 
-function millisecondsFrom(min: number): CallOption {
+export function millisecondsFrom(min: number): CallOption {
   return {
     takes: `a number of milliseconds from ${min} to ${expiresInMsLimit}`,
     accepts: (value) => typeof value === 'number' && value >= min && value <= expiresInMsLimit,

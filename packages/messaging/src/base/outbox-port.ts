@@ -26,3 +26,8 @@ export interface OutboxPort {
   /** Runs a job's handler and records its idempotency key. Skips a key already recorded. */
   onceForKey(handled: ScopedKey, work: KeyedWork): Promise<void>
 }
+
+/** Read `outbox` for each call, because jobs attach after messaging is built. */
+export interface OutboxSlot {
+  readonly outbox: OutboxPort
+}

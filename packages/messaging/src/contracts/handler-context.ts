@@ -3,7 +3,7 @@ import type { PayloadCodec } from '@nodosum/kernel/codec'
 import type { HandlerTrace } from '@nodosum/kernel/internal'
 import { inRootContext, overdueReason } from '@nodosum/kernel/node/internal'
 import { isPinnedId, messageIdPrefix } from '../base/message-id.ts'
-import type { OutboxPort } from '../base/outbox-port.ts'
+import type { OutboxSlot } from '../base/outbox-port.ts'
 import { shareClass } from '../base/shared-class.ts'
 import type { IncomingLane, Session } from '../ports.ts'
 import type { Envelope } from '../wire/envelope.ts'
@@ -100,7 +100,7 @@ export interface Origin extends Pick<MessageContext, 'from' | 'identity' | 'appl
   readonly scheduler: Clock
   readonly node: TypedCalls & PublishCall & EnqueueCalls
   readonly codec: PayloadCodec
-  readonly outbox: OutboxPort
+  readonly jobs: OutboxSlot
   readonly middleware: HandlerInterceptor | null
 }
 
@@ -108,7 +108,7 @@ export function originOf(
   session: Session,
   lane: IncomingLane,
   { node, middleware }: Pick<Origin, 'node' | 'middleware'>,
-  { codec, outbox, scheduler }: Pick<Origin, 'codec' | 'outbox' | 'scheduler'>,
+  { codec, jobs, scheduler }: Pick<Origin, 'codec' | 'jobs' | 'scheduler'>,
 ): Origin {
   return {
     from: session.peer,
@@ -118,7 +118,7 @@ export function originOf(
     idPrefix: messageIdPrefix(session.peerBootId, lane),
     node,
     codec,
-    outbox,
+    jobs,
     scheduler,
     middleware,
   }
@@ -264,7 +264,7 @@ export class HandlerContext implements MessageContext {
       const undoAll = earlier === undefined ? undo : () => earlier().then(undo)
       this.#envelope = { ...this.#envelope, undo: undoAll }
     }
-    const { outbox } = this.#origin
+    const { outbox } = this.#origin.jobs
     const { idempotencyKey: key, fingerprint, storedId } = this.#envelope
     if (key === null || fingerprint === undefined) {
       return outbox.firstTime(transaction, application, this.messageId, onMocked)

@@ -6,7 +6,13 @@ import {
 } from '@nodosum/kernel/options/internal'
 import { checkJobOptions } from '../base/bullmq-options.ts'
 import { invalid } from '../base/failure.ts'
-import { checkBackoff, handlerOptions, type JobOptions, jobOptions } from '../base/job-options.ts'
+import {
+  checkBackoff,
+  handlerOptions,
+  type JobOptions,
+  jobOptions,
+  millisecondsFrom,
+} from '../base/job-options.ts'
 import type { Schema } from '../base/standard-schema.ts'
 import { checkProperties, type MessageDefinition } from './definitions.ts'
 import { type EventDefinition, isEvent } from './event.ts'
@@ -26,19 +32,12 @@ export interface JobDefinition<
 }
 
 const dayMs = 86_400_000
-const yearMs = 365 * dayMs
 
 export const attemptsOption = jobOptions.get('deliveriesMax') as CallOption
 
 const definitionOptions: CallOptions = new Map([
   ['attempts', attemptsOption],
-  [
-    'keepMs',
-    {
-      takes: `a number of milliseconds from 0 to ${yearMs}`,
-      accepts: (value) => typeof value === 'number' && value >= 0 && value <= yearMs,
-    },
-  ],
+  ['keepMs', millisecondsFrom(0)],
   ['keepPayload', callFlag],
   ...jobOptions,
   ...handlerOptions,

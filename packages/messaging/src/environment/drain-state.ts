@@ -71,12 +71,9 @@ export class DrainState {
   /** The members that run the application, including those whose drain is not over. */
   working(application: ApplicationId): readonly NodeId[] {
     const members = this.#directory.members?.(application) ?? []
-    let found = this.#finishing.get(members)
-    if (found === undefined) {
-      found = members.filter((node) => this.stageOf(node) !== 'done')
-      this.#finishing.set(members, found)
-    }
-    return found
+    return this.#finishing.getOrInsertComputed(members, () =>
+      members.filter((node) => this.stageOf(node) !== 'done'),
+    )
   }
 
   /** The nodes that own the application's keys. When all drain together, they keep them until they are done. */

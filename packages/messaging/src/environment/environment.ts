@@ -2,7 +2,7 @@ import type { NodeId, Tracing } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 import { IdleWatch } from '@nodosum/kernel/internal'
 import type { NodeContext } from '../base/node-context.ts'
-import type { OutboxPort } from '../base/outbox-port.ts'
+import type { OutboxSlot } from '../base/outbox-port.ts'
 import { Waits } from '../base/waits.ts'
 import type { EnqueuePort } from '../contracts/enqueue-call.ts'
 import { IdempotentCalls } from '../idempotency/idempotent-calls.ts'
@@ -51,7 +51,7 @@ export interface Environment extends NodeContext {
   /** Counts the messages that are looking for another node, or have had to wait for their key's owner. */
   readonly rerouting: { messages: number }
   /** Stores jobs. */
-  readonly outbox: OutboxPort & { readonly calls: EnqueuePort }
+  readonly jobs: OutboxSlot & { readonly calls: EnqueuePort }
   /** Null without middleware and an error hook. */
   readonly middleware: HandlerMiddleware | null
   /** Null without outgoing middleware. */
@@ -66,7 +66,7 @@ export interface Environment extends NodeContext {
 
 export function createEnvironment(
   given: NodeContext &
-    Pick<Environment, 'controlCodec' | 'outbox' | 'middleware' | 'outgoing' | 'peers'>,
+    Pick<Environment, 'controlCodec' | 'jobs' | 'middleware' | 'outgoing' | 'peers'>,
   sessions: Sessions,
   isControl: (application: string) => boolean,
 ): Environment {

@@ -5,7 +5,7 @@ import { callerOf } from '../base/caller.ts'
 import { declaredFailure, keyReused, ReadyFailure, refusal } from '../base/failure.ts'
 import { fingerprintOf } from '../base/fingerprint.ts'
 import { messagingLimit } from '../base/limit.ts'
-import type { OutboxPort } from '../base/outbox-port.ts'
+import type { OutboxSlot } from '../base/outbox-port.ts'
 import type { JobKey, KeyedWork } from '../base/stored-keys.ts'
 import type { RequestHandler } from '../contracts/handler.ts'
 import type { HandlerContext, KeyedPassage } from '../contracts/handler-context.ts'
@@ -42,7 +42,7 @@ interface IdempotencyDependencies {
   readonly scheduler: Scheduler
   readonly codec: PayloadCodec
   readonly messageBytesMax: number
-  readonly outbox: OutboxPort
+  readonly jobs: OutboxSlot
 }
 
 /** Takes a call with an idempotency key through the middleware, and finds out who its caller is. */
@@ -274,7 +274,7 @@ export class IdempotentCalls {
       await start()
     }
     try {
-      await this.#deps.outbox.onceForKey(
+      await this.#deps.jobs.outbox.onceForKey(
         { ...keyed.key, isPinned: false },
         {
           get caller() {
@@ -342,7 +342,7 @@ export class IdempotentCalls {
   }
 
   #isKeyStored({ isStored }: IdempotentCall): boolean {
-    return isStored && this.#deps.outbox.hasStore
+    return isStored && this.#deps.jobs.outbox.hasStore
   }
 
   async #replay(call: IdempotentCall, outcome: Promise<CallResult | null>): Promise<unknown> {

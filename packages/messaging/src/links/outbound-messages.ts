@@ -26,8 +26,6 @@ import { topicFrame } from '../wire/topic-frames.ts'
 import { topicsApplication } from '../wire/topics-application.ts'
 import { SentMethods } from './sent-methods.ts'
 
-type OutboundMessagesDependencies = Pick<Environment, 'bootId' | 'options' | 'scheduler' | 'drain'>
-
 /** @param lostBy the application under which to log the loss, or null if nothing is missing */
 export type ReportUndelivered = (message: Undelivered, lostBy: string | null) => void
 
@@ -70,7 +68,7 @@ export class OutboundMessages {
     channel: PeerChannel,
     lane: OutgoingLane,
     { application, traffic, policy }: Handlers,
-    { options, bootId, scheduler, drain }: OutboundMessagesDependencies,
+    { options, bootId, scheduler, drain }: Environment,
     undelivered: ReportUndelivered,
   ) {
     this.#clock = scheduler

@@ -53,8 +53,6 @@ const overdueIntervalMs = 250
 /** A distant peer gets two round trips to answer a ping, but no more than this, as does one that has never replied quickly. */
 const pongMsMax = 750
 
-type OutboundRequestsDependencies = Pick<Environment, 'bootId' | 'options' | 'scheduler'>
-
 /** One application's requests to one process of a peer, over one session. */
 export class OutboundRequests {
   readonly lane: OutgoingLane
@@ -85,7 +83,7 @@ export class OutboundRequests {
     channel: PeerChannel,
     lane: OutgoingLane,
     { traffic, codec, policy }: Handlers,
-    { bootId, options, scheduler }: OutboundRequestsDependencies,
+    { bootId, options, scheduler }: Environment,
   ) {
     this.#clock = scheduler
     this.#idPrefix = messageIdPrefix(bootId, lane)

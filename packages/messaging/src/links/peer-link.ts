@@ -210,14 +210,10 @@ export class PeerLink {
 
   /** Finds or opens the lane on which this node calls itself without frames. */
   localLane(application: ApplicationId, name: string, Local: LocalLaneClass<LocalLane>): LocalLane {
-    const key = `${application} ${name}`
-    let lane = this.#locals.get(key)
-    if (lane === undefined) {
+    return this.#locals.getOrInsertComputed(`${application} ${name}`, () => {
       const handlers = this.#handlers(application)
-      lane = new Local(this.session, name, handlers, this.#environment, this.#events.bridge)
-      this.#locals.set(key, lane)
-    }
-    return lane
+      return new Local(this.session, name, handlers, this.#environment, this.#events.bridge)
+    })
   }
 
   /** Finds or opens a request lane. @throws `LIMIT_STREAMS`, or the error that ended the session */

@@ -2,7 +2,7 @@ import { withBoundTransaction } from '../base/bind-transaction.ts'
 import { checkContractCall, checkMetadata } from '../base/call-checks.ts'
 import type { SendOptions } from '../base/call-options.ts'
 import { copiedOptions } from '../base/copied-options.ts'
-import type { OutboxPort } from '../base/outbox-port.ts'
+import type { OutboxSlot } from '../base/outbox-port.ts'
 import type { MethodName } from '../contracts/method.ts'
 import type { TypedCalls } from '../contracts/typed-calls.ts'
 import type { AdapterMark } from './adapter-mark.ts'
@@ -47,13 +47,10 @@ export function untypedCall(
 /** Runs a node's middleware around the calls of user applications. */
 export class OutgoingChain {
   readonly #chain: Chain<OutgoingCall>
-  readonly #outbox: Pick<OutboxPort, 'binder'>
+  readonly #jobs: OutboxSlot | undefined
 
-  constructor(
-    middleware: readonly OutgoingMiddleware[],
-    outbox: Pick<OutboxPort, 'binder'> = { binder: null },
-  ) {
-    this.#outbox = outbox
+  constructor(middleware: readonly OutgoingMiddleware[], jobs?: OutboxSlot) {
+    this.#jobs = jobs
     this.#chain = new Chain('outgoingMiddleware', middleware)
   }
 
@@ -71,7 +68,7 @@ export class OutgoingChain {
     const { headers = {}, correlationId } = (copy ?? {}) as Metadata
     const plain: OutgoingCall = { kind, application, method, payload, headers, correlationId }
     const call = mark === undefined ? plain : { ...plain, isAdapter: true }
-    return withBoundTransaction(this.#outbox.binder, copy, (bound) => {
+    return withBoundTransaction(this.#jobs?.outbox.binder ?? null, copy, (bound) => {
       const last = (): Result => {
         const metadata = { headers: call.headers, correlationId: call.correlationId }
         checkMetadata('outgoingMiddleware', metadata)

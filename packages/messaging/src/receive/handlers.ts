@@ -4,7 +4,6 @@ import { errorFields } from '@nodosum/kernel/internal'
 import { CallingHandler } from '../base/calling-handler.ts'
 import { isCancellation } from '../base/cancellation.ts'
 import { asksForRetry, DeclaredFailure, invalid, ReadyFailure, refusal } from '../base/failure.ts'
-import type { EnqueueCalls } from '../contracts/enqueue-call.ts'
 import type {
   MessageHandler,
   MethodHandler,
@@ -13,8 +12,6 @@ import type {
 } from '../contracts/handler.ts'
 import type { HandlerContext, MessageContext } from '../contracts/handler-context.ts'
 import type { Implementation } from '../contracts/implement.ts'
-import type { PublishCall } from '../contracts/publish-call.ts'
-import type { TypedCalls } from '../contracts/typed-calls.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { HandlerMiddleware } from '../middleware/handler-middleware.ts'
 import type { OutgoingChain } from '../middleware/outgoing-middleware.ts'
@@ -33,21 +30,6 @@ import type { Failure } from '../wire/message-frames.ts'
 /** Maximum number of methods listed in a `NO_HANDLER` error, so that its message is not truncated. */
 const namesMax = 10
 
-type HandlersDependencies = Pick<
-  Environment,
-  | 'codec'
-  | 'controlCodec'
-  | 'logger'
-  | 'loop'
-  | 'middleware'
-  | 'outgoing'
-  | 'options'
-  | 'peers'
-  | 'idleWatch'
-  | 'scheduler'
-  | 'turn'
->
-
 /** Holds one application's handlers on this node, and counts how many are running. */
 export class Handlers {
   readonly application: ApplicationId
@@ -56,7 +38,7 @@ export class Handlers {
   readonly traffic: ApplicationTraffic
   readonly failures: HandlerFailures
   /** The typed calls behind `context.node`. */
-  readonly node: TypedCalls & PublishCall & EnqueueCalls
+  readonly node: MessageContext['node']
   /** Null for an internal application, as is `outgoing`. */
   readonly middleware: HandlerMiddleware | null
   readonly outgoing: OutgoingChain | null
@@ -78,7 +60,7 @@ export class Handlers {
   readonly denied: { refused: number; dryRun: number } = { refused: 0, dryRun: 0 }
   #methods: ReadonlyMap<string, MethodHandler> = new Map()
   #topics: readonly string[] = []
-  readonly #deps: HandlersDependencies
+  readonly #deps: Environment
   #streams = 0
   #messages = 0
   /** By method, for messages and streams. Only methods with a handler get here, so the contract bounds it. */
@@ -86,11 +68,7 @@ export class Handlers {
   readonly #streamPacing = new Map<string | null, StreamPacing>()
   readonly #paused = new Set<() => void>()
 
-  constructor(
-    policy: ApplicationPolicy,
-    deps: HandlersDependencies,
-    node: TypedCalls & PublishCall & EnqueueCalls,
-  ) {
+  constructor(policy: ApplicationPolicy, deps: Environment, node: MessageContext['node']) {
     this.application = policy.application
     this.#deps = deps
     this.policy = policy

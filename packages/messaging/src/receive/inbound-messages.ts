@@ -10,8 +10,8 @@ import { decodeGapNotice } from '../wire/gap-notice.ts'
 import { type Failure, messageFrame } from '../wire/message-frames.ts'
 import type { Handlers } from './handlers.ts'
 import type { JobBridge, JobReceiver } from './job-bridge.ts'
-import { type Arrival, MessageRunner, type MessageRunnerDependencies } from './message-runner.ts'
-import { PlainDelivery, type PlainDeliveryDependencies } from './plain-delivery.ts'
+import { type Arrival, MessageRunner } from './message-runner.ts'
+import { PlainDelivery } from './plain-delivery.ts'
 
 /**
  * A batch of this many messages is probably followed by more, so one STARTED frame at the end of the turn
@@ -27,17 +27,13 @@ function blankArrival(): ReusableArrival {
   return { sequence: 0, bits: 0, envelope: plainEnvelope, body: noBytes, bytes: 0 }
 }
 
-type InboundMessagesDependencies = MessageRunnerDependencies &
-  PlainDeliveryDependencies &
-  Pick<Environment, 'bootId'>
-
 /** Reads the frames of one incoming lane, and starts its messages in their order. */
 export class InboundMessages {
   readonly keepsBacklog: boolean
   readonly #lane: IncomingLane
   readonly #channel: PeerChannel
   readonly #handlers: Handlers
-  readonly #deps: InboundMessagesDependencies
+  readonly #deps: Environment
   readonly #runner: MessageRunner
   readonly #plain: PlainDelivery
   readonly #bridge: JobReceiver
@@ -56,7 +52,7 @@ export class InboundMessages {
     channel: PeerChannel,
     lane: IncomingLane,
     handlers: Handlers,
-    deps: InboundMessagesDependencies,
+    deps: Environment,
     bridge: JobBridge,
   ) {
     this.keepsBacklog = !handlers.policy.isControl

@@ -23,7 +23,7 @@ import type { IncomingLane } from '../ports.ts'
 import type { PeerChannel } from '../session/peer-channel.ts'
 import { envelopeBit, HeaderDecoder, plainEnvelope } from '../wire/envelope.ts'
 import { type Failure, messageFrame } from '../wire/message-frames.ts'
-import { Admission, type AdmissionDependencies } from './admission.ts'
+import { Admission } from './admission.ts'
 import type { Handlers } from './handlers.ts'
 import { runTraced, traceRejection } from './tracing.ts'
 
@@ -32,12 +32,6 @@ const contextBytes = 512
 
 /** Hard limit on running and queued requests from one peer. The configurable limits are always lower. */
 const admittedMax = 131_072
-
-type InboundRequestsDependencies = AdmissionDependencies &
-  Pick<
-    Environment,
-    'codec' | 'outbox' | 'keyed' | 'messageBytesMax' | 'idleWatch' | 'scheduler' | 'tracing'
-  >
 
 interface Arrival {
   readonly sequence: number
@@ -242,7 +236,7 @@ class InboundRequest implements QueuedRequest, CallEntry {
 export class InboundRequests {
   readonly channel: PeerChannel
   readonly handlers: Handlers
-  readonly deps: InboundRequestsDependencies
+  readonly deps: Environment
   /** The lane's number. */
   readonly stream: number
   /** The size limit for replies. */
@@ -259,12 +253,7 @@ export class InboundRequests {
   /** Sequences of requests that were cancelled before they arrived. Holds at most `admittedMax`. */
   readonly #cancelledAhead = new Set<number>()
 
-  constructor(
-    channel: PeerChannel,
-    lane: IncomingLane,
-    handlers: Handlers,
-    deps: InboundRequestsDependencies,
-  ) {
+  constructor(channel: PeerChannel, lane: IncomingLane, handlers: Handlers, deps: Environment) {
     this.channel = channel
     this.handlers = handlers
     this.deps = deps

@@ -13,8 +13,6 @@ const ratePollMs = 1_000
 /** Estimated memory overhead of a running message, excluding its payload. */
 const contextBytes = 256
 
-export type LanePausesDependencies = Pick<Environment, 'memory' | 'scheduler' | 'turn'>
-
 /**
  * Pauses a message lane while its application is at a limit. A paused lane grants no credit, so its senders
  * fill their buffers and wait. Nothing is dropped.
@@ -23,7 +21,7 @@ export class LanePauses {
   readonly #lane: IncomingLane
   readonly #peer: string
   readonly #handlers: Handlers
-  readonly #deps: LanePausesDependencies
+  readonly #deps: Environment
   #reasons = 0
   #runningHandlers = 0
   #rateTimer: TimerHandle | null = null
@@ -33,7 +31,7 @@ export class LanePauses {
   #held: (() => void) | null = null
   #heldTimer: TimerHandle | null = null
 
-  constructor(lane: IncomingLane, peer: string, handlers: Handlers, deps: LanePausesDependencies) {
+  constructor(lane: IncomingLane, peer: string, handlers: Handlers, deps: Environment) {
     this.#lane = lane
     this.#peer = peer
     this.#handlers = handlers

@@ -12,9 +12,9 @@ import type { IncomingLane, Session } from '../ports.ts'
 import type { CountOutcome } from '../stats/canary-counters.ts'
 import { type Envelope, envelopeBit } from '../wire/envelope.ts'
 import type { Failure } from '../wire/message-frames.ts'
-import { Admission, type AdmissionDependencies } from './admission.ts'
+import { Admission } from './admission.ts'
 import type { Handlers } from './handlers.ts'
-import { LanePauses, type LanePausesDependencies } from './lane-pauses.ts'
+import { LanePauses } from './lane-pauses.ts'
 import { runTraced, traceRejection } from './tracing.ts'
 
 /** A message whose turn has come. The lane reuses the object, so it is valid only during `invoke`. */
@@ -53,28 +53,19 @@ export interface RunningMessage extends CallEntry {
   readonly context: HandlerContext
 }
 
-export type MessageRunnerDependencies = AdmissionDependencies &
-  LanePausesDependencies &
-  Pick<Environment, 'codec' | 'outbox' | 'loop' | 'tracing' | 'canary'>
-
 /** Runs the message handlers of one lane, with the access rules, pacing, tracing and counters that they all share. */
 export class MessageRunner {
   readonly session: Session
   readonly handlers: Handlers
   readonly origin: Origin
   readonly pauses: LanePauses
-  readonly #deps: MessageRunnerDependencies
+  readonly #deps: Environment
   readonly #sends: Admission
   readonly #broadcasts: Admission
   /** The messages whose handlers have returned a promise. */
   readonly #running = new CallTable<RunningMessage>()
 
-  constructor(
-    session: Session,
-    lane: IncomingLane,
-    handlers: Handlers,
-    deps: MessageRunnerDependencies,
-  ) {
+  constructor(session: Session, lane: IncomingLane, handlers: Handlers, deps: Environment) {
     this.session = session
     this.handlers = handlers
     this.origin = originOf(session, lane, handlers, deps)

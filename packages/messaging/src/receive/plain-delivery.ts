@@ -21,17 +21,12 @@ const notLostIfRefused = envelopeBit.reroutable | envelopeBit.confirmHandled | e
 
 const closedGate = { lacks: () => true }
 
-export type PlainDeliveryDependencies = Pick<
-  Environment,
-  'drain' | 'drops' | 'gaps' | 'keyed' | 'keyGates'
->
-
 /** Delivers messages at most once. Nobody sends one again after its handler has started, so a loss is reported. */
 export class PlainDelivery implements Delivery {
   readonly #runner: MessageRunner
   readonly #channel: PeerChannel
   readonly #lane: IncomingLane
-  readonly #deps: PlainDeliveryDependencies
+  readonly #deps: Environment
   readonly #specialContext: (sequence: number, envelope: Envelope) => HandlerContext | null
   #keyed: KeyedIntake | null = null
   #undecodable = 0
@@ -41,7 +36,7 @@ export class PlainDelivery implements Delivery {
     runner: MessageRunner,
     channel: PeerChannel,
     lane: IncomingLane,
-    deps: PlainDeliveryDependencies,
+    deps: Environment,
     specialContext: (sequence: number, envelope: Envelope) => HandlerContext | null,
   ) {
     this.#runner = runner

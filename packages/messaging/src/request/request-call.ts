@@ -17,7 +17,7 @@ import type { OutboundRequests } from '../links/outbound-requests.ts'
 import type { PeerLinks } from '../links/peer-links.ts'
 import type { Handlers } from '../receive/handlers.ts'
 import { tracedFailure, withTrace } from '../receive/tracing.ts'
-import { Attempts, type AttemptsDependencies } from '../send/attempts.ts'
+import { Attempts } from '../send/attempts.ts'
 import { type Choice, canaryDraw, chooseNode } from '../send/choose-node.ts'
 import { type CountOutcome, failureCode, movingOn } from '../stats/canary-counters.ts'
 import { encodeHeaders } from '../wire/envelope.ts'
@@ -61,7 +61,7 @@ export function performRequest(
   call: RequestCall,
   handlers: Handlers,
   links: PeerLinks,
-  deps: RequestDependencies,
+  deps: Environment,
 ): Promise<unknown> {
   return new Promise((resolve, reject) => {
     // Typed calls have already validated their options.
@@ -69,9 +69,6 @@ export function performRequest(
     new Request(call, handlers, links, deps, resolve, reject).begin()
   })
 }
-
-type RequestDependencies = AttemptsDependencies &
-  Pick<Environment, 'memory' | 'tracing' | 'canary' | 'self' | 'drain' | 'view'>
 
 /**
  * A request and its attempts, of which at most two overlap. If a session exists, the first attempt is sent before `begin` returns.
@@ -84,7 +81,7 @@ class Request implements AttemptOwner, Waiting {
   readonly #options: RequestOptions | undefined
   readonly #handlers: Handlers
   readonly #links: PeerLinks
-  readonly #deps: RequestDependencies
+  readonly #deps: Environment
   #resolve: (reply: unknown) => void
   #reject: (error: unknown) => void
   /** The handler that is awaiting the reply, if any. */
@@ -109,7 +106,7 @@ class Request implements AttemptOwner, Waiting {
     call: RequestCall,
     handlers: Handlers,
     links: PeerLinks,
-    deps: RequestDependencies,
+    deps: Environment,
     resolve: (reply: unknown) => void,
     reject: (error: unknown) => void,
   ) {

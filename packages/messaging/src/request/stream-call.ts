@@ -12,7 +12,7 @@ import type { PeerLink } from '../links/peer-link.ts'
 import type { PeerLinks } from '../links/peer-links.ts'
 import type { Handlers } from '../receive/handlers.ts'
 import { tracedFailure, withTrace } from '../receive/tracing.ts'
-import { Attempts, type AttemptsDependencies } from '../send/attempts.ts'
+import { Attempts } from '../send/attempts.ts'
 import { canaryDraw, chooseNode } from '../send/choose-node.ts'
 import { failureCode, movingOn } from '../stats/canary-counters.ts'
 import { type StreamConsumer, streamEnd } from '../streaming/stream-consumer.ts'
@@ -34,9 +34,6 @@ export interface StreamRequest {
 
 const done: IteratorReturnResult<undefined> = { done: true, value: undefined }
 
-type StreamCallDependencies = AttemptsDependencies &
-  Pick<Environment, 'tracing' | 'canary' | 'self' | 'drain' | 'view'>
-
 /**
  * The async iterator of one streaming call. Nothing is sent until the first `next()`. If the call is rejected
  * before its handler runs, it is retried for up to `requestTimeoutMs`, on another node if the target allows.
@@ -46,7 +43,7 @@ export class StreamCall implements AsyncIterableIterator<unknown> {
   readonly #call: StreamRequest
   readonly #handlers: Handlers
   readonly #links: PeerLinks
-  readonly #deps: StreamCallDependencies
+  readonly #deps: Environment
   /** Aborts any wait while the stream is being opened. */
   readonly #ending = new AbortController()
   #consumer: StreamConsumer | null = null
@@ -63,12 +60,7 @@ export class StreamCall implements AsyncIterableIterator<unknown> {
   /** Serializes concurrent `next()` calls. */
   #tail: Promise<unknown> = Promise.resolve()
 
-  constructor(
-    call: StreamRequest,
-    handlers: Handlers,
-    links: PeerLinks,
-    deps: StreamCallDependencies,
-  ) {
+  constructor(call: StreamRequest, handlers: Handlers, links: PeerLinks, deps: Environment) {
     this.#call = call
     this.#handlers = handlers
     this.#links = links

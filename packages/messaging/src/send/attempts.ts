@@ -11,7 +11,7 @@ import { openingPatienceMs, type PeerLinks } from '../links/peer-links.ts'
 import type { ApplicationPolicy } from '../policy/application-policy.ts'
 import type { Session } from '../ports.ts'
 import { noLoad } from '../routing/node-load.ts'
-import { chooseNode, type RoutingDependencies } from './choose-node.ts'
+import { chooseNode } from './choose-node.ts'
 
 /** Error codes after which the handler may have run. */
 const mayHaveRun: ReadonlySet<string> = new Set([
@@ -43,8 +43,6 @@ export interface AttemptedCall {
   /** The random number that decides whether this call goes to the canary. */
   readonly draw: number
 }
-
-export type AttemptsDependencies = RoutingDependencies & Pick<Environment, 'scheduler' | 'waits'>
 
 /** Tracks the failed attempts of one call and decides whether to retry. */
 export class Attempts implements Avoided {
@@ -78,9 +76,9 @@ export class Attempts implements Avoided {
   #redirects = 0
   readonly #call: AttemptedCall
   readonly #links: PeerLinks
-  readonly #deps: AttemptsDependencies
+  readonly #deps: Environment
 
-  constructor(call: AttemptedCall, links: PeerLinks, deps: AttemptsDependencies) {
+  constructor(call: AttemptedCall, links: PeerLinks, deps: Environment) {
     this.#call = call
     this.#links = links
     this.#deps = deps

@@ -129,11 +129,6 @@ export const waitingBytes = 512
 /** Queue entries for broadcasts, on top of `waitingSendsMax`. The memory limit is usually hit first. */
 const copiesMax = 1_048_576
 
-type PeerLaneDependencies = Pick<
-  Environment,
-  'memory' | 'options' | 'scheduler' | 'canary' | 'self'
->
-
 /**
  * One lane to one node, across sessions. A session may close the lane while it is idle, and the next send
  * reopens it. Sends that need buffer space or a session are queued here in order, and later sends queue
@@ -164,7 +159,7 @@ export class PeerLane {
   #connecting = false
   #lastError: NodosumError | null = null
 
-  constructor(peer: NodeId, lane: LaneIdentity, links: LaneLinks, deps: PeerLaneDependencies) {
+  constructor(peer: NodeId, lane: LaneIdentity, links: LaneLinks, deps: Environment) {
     const { options, scheduler, memory } = deps
     this.peer = peer
     this.#lane = lane

@@ -4,9 +4,7 @@ import { Application } from '../application/application.ts'
 import { limitReached } from '../base/failure.ts'
 import { jobsApplication } from '../base/jobs-application.ts'
 import { messagingLimit } from '../base/limit.ts'
-import type { EnqueueCalls } from '../contracts/enqueue-call.ts'
-import type { PublishCall } from '../contracts/publish-call.ts'
-import type { TypedCalls } from '../contracts/typed-calls.ts'
+import type { MessageContext } from '../contracts/handler-context.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { PeerLinks } from '../links/peer-links.ts'
 import type { ApplicationOptions } from '../options.ts'
@@ -27,7 +25,7 @@ interface Registered {
 interface ApplicationTableDependencies {
   readonly environment: Environment
   readonly links: PeerLinks
-  readonly calls: TypedCalls & PublishCall & EnqueueCalls
+  readonly calls: MessageContext['node']
   readonly isControl: (application: string) => boolean
   readonly handlersChanged: () => void
 }

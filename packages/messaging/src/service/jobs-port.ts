@@ -35,8 +35,11 @@ function ignore(): void {}
 
 const noJobs: Omit<JobsPort, 'guest'> = {
   outbox: {
-    ...{ hasStore: false, binder: null },
-    ...{ open: rejectCall, firstTime: rejectCall, firstTimeOfKey: rejectCall },
+    hasStore: false,
+    binder: null,
+    open: rejectCall,
+    firstTime: rejectCall,
+    firstTimeOfKey: rejectCall,
     onceForKey: async (_key, work) => void (await work.run()),
   },
   calls: {
@@ -62,27 +65,16 @@ const noJobs: Omit<JobsPort, 'guest'> = {
 }
 
 /** Holds the port for the parts of messaging, which are built before jobs attach, if they ever do. */
-export class JobsSlot implements OutboxPort {
+export class JobsSlot {
   port: typeof noJobs = noJobs
 
   get isAttached(): boolean {
     return this.port !== noJobs
   }
 
-  get hasStore(): boolean {
-    return this.port.outbox.hasStore
+  get outbox(): OutboxPort {
+    return this.port.outbox
   }
-
-  get binder(): OutboxPort['binder'] {
-    return this.port.outbox.binder
-  }
-
-  readonly open: OutboxPort['open'] = () => this.port.outbox.open()
-  readonly firstTime: OutboxPort['firstTime'] = (...call) => this.port.outbox.firstTime(...call)
-  readonly firstTimeOfKey: OutboxPort['firstTimeOfKey'] = (...call) =>
-    this.port.outbox.firstTimeOfKey(...call)
-  readonly onceForKey: OutboxPort['onceForKey'] = (key, work) =>
-    this.port.outbox.onceForKey(key, work)
 
   get calls(): EnqueuePort {
     return this.port.calls

@@ -125,19 +125,18 @@ export class MessagingService {
       ...{ self: self.nodeId, bootId: self.bootId, options: this.#options },
       ...{ directory, scheduler, random, logger, messageBytesMax, codec },
     }
-    const outbox = this.#jobs
+    const jobs = this.#jobs
     const { middleware = [], outgoingMiddleware = [], onError } = options
     const hasHooks = middleware.length > 0 || onError !== undefined
     // A client has a session, but is not a member.
     const isPresent = (peer: NodeId): boolean =>
       directory.isPresent(peer) || sessions.get(peer) !== null
     const parts = {
-      outbox,
+      jobs,
       peers: options.peerMetrics === true ? new PeerTraffic(scheduler, isPresent) : null,
       controlCodec: new PayloadCodec(controlLimits(limits)),
       middleware: hasHooks ? new HandlerMiddleware({ middleware, onError, codec, logger }) : null,
-      outgoing:
-        outgoingMiddleware.length > 0 ? new OutgoingChain(outgoingMiddleware, outbox) : null,
+      outgoing: outgoingMiddleware.length > 0 ? new OutgoingChain(outgoingMiddleware, jobs) : null,
     }
     this.#environment = createEnvironment({ ...context, ...parts }, sessions, isControl)
     this.#links = new PeerLinks(this.#environment, sessions)
@@ -146,9 +145,9 @@ export class MessagingService {
     const typed = contractCalls(this.#environment, (id) => this.application(id))
     this.calls = {
       ...(this.#environment.outgoing?.wrap(typed) ?? typed),
-      enqueue: (...call) => waitingFor(outbox.calls.enqueue(...call)),
-      enqueueMany: (...call) => waitingFor(outbox.calls.enqueueMany(...call)),
-      emit: (...call) => waitingFor(outbox.calls.emit(...call)),
+      enqueue: (...call) => waitingFor(jobs.calls.enqueue(...call)),
+      enqueueMany: (...call) => waitingFor(jobs.calls.enqueueMany(...call)),
+      emit: (...call) => waitingFor(jobs.calls.emit(...call)),
       // Handlers publish, and topics deliver to handlers, so one of the two is looked up late.
       publish: (...args) => this.topics.publish(...args),
     }
@@ -160,11 +159,9 @@ export class MessagingService {
       handlersChanged: () => this.#announce(),
     })
     this.topics = new LazyTopics({
-      ...{
-        environment: this.#environment,
-        links: this.#links,
-        channel: this.#applications.topicChannel,
-      },
+      environment: this.#environment,
+      links: this.#links,
+      channel: this.#applications.topicChannel,
       isAlwaysPublisher: options.hasManualClock,
       handlersOf: (id) => this.#applications.register(id).handlers,
     })
@@ -173,7 +170,7 @@ export class MessagingService {
       ? {
           membership,
           pauseMs: membership.pauseMs,
-          identityOf: (peer) => sessions.get(peer)?.uri || null,
+          identityOf: this.#environment.identityOf,
           announceDrain: () => membership.drain(),
         }
       : options.cluster

@@ -1,6 +1,7 @@
 import { NodosumError } from '@nodosum/kernel'
 import { type Guest, within } from '@nodosum/kernel/internal'
 import { topicHandler } from '../base/current-handler.ts'
+import { nodeClosed } from '../base/failure.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { PeerLinks } from '../links/peer-links.ts'
 import type { DrainStage } from '../wire/drain-frames.ts'
@@ -115,8 +116,7 @@ export class Shutdown {
   }
 
   undrain(): void {
-    if (this.#closing !== null)
-      throw new NodosumError('ERR_NODOSUM_SHUT_DOWN', 'this node is closed')
+    if (this.#closing !== null) throw nodeClosed()
     const { drain, gaps, scheduler } = this.#environment
     const sinceMs = this.#drainedMs
     drain.isAnnounced = false

@@ -31,12 +31,9 @@ export class PeerChannel {
 
   /** Sends a reply. Like all control frames, it is dropped if the session has ended. */
   reply(stream: number, sequence: number, cbor: boolean, bytes: Uint8Array): void {
-    const { session } = this
-    if (session.closed) return
-    const length = varintLength(stream) + varintLength(sequence) + 1 + bytes.length
-    let at = session.controlFrame(messageFrame.reply, length)
-    const { buffer } = session.control
-    at = writeVarint(buffer, writeVarint(buffer, at, stream), sequence)
+    if (this.session.closed) return
+    const at = this.#begin(messageFrame.reply, stream, sequence, 1 + bytes.length)
+    const { buffer } = this.session.control
     buffer[at] = cbor ? 1 : 0
     buffer.set(bytes, at + 1)
   }
@@ -44,46 +41,41 @@ export class PeerChannel {
   /** Sends CANCEL. @param isUnwanted false if the caller still wanted the reply, as after a timeout */
   cancel(stream: number, sequence: number, isUnwanted: boolean): void {
     if (!isUnwanted) return this.mark(messageFrame.cancel, stream, sequence)
-    const { session } = this
-    if (session.closed) return
-    const length = varintLength(stream) + varintLength(sequence) + 1
-    const at = session.controlFrame(messageFrame.cancel, length)
-    const { buffer } = session.control
-    buffer[writeVarint(buffer, writeVarint(buffer, at, stream), sequence)] = 1
+    if (this.session.closed) return
+    const at = this.#begin(messageFrame.cancel, stream, sequence, 1)
+    this.session.control.buffer[at] = 1
   }
 
   /** Sends a frame that has only a subject: STARTED, CANCEL, or HANDLED without a failure. */
   mark(type: number, stream: number, sequence: number): void {
-    const { session } = this
-    if (session.closed) return
-    const at = session.controlFrame(type, varintLength(stream) + varintLength(sequence))
-    const { buffer } = session.control
-    writeVarint(buffer, writeVarint(buffer, at, stream), sequence)
+    if (!this.session.closed) this.#begin(type, stream, sequence, 0)
   }
 
   /** Sends a frame whose subject is followed by these bytes. */
   frame(type: number, stream: number, sequence: number, body: readonly Uint8Array[]): void {
-    const { session } = this
-    if (session.closed) return
+    if (this.session.closed) return
     const bodyBytes = body.reduce((sum, { length }) => sum + length, 0)
-    let at = session.controlFrame(type, varintLength(stream) + varintLength(sequence) + bodyBytes)
-    const { buffer } = session.control
-    at = writeVarint(buffer, writeVarint(buffer, at, stream), sequence)
+    let at = this.#begin(type, stream, sequence, bodyBytes)
     for (const part of body) {
-      buffer.set(part, at)
+      this.session.control.buffer.set(part, at)
       at += part.length
     }
   }
 
   /** Sends FAILURE, REFUSED, or HANDLED with a failure. */
   failure(type: number, stream: number, sequence: number, failure: Failure): void {
-    const { session } = this
-    if (session.closed) return
+    if (this.session.closed) return
     const body = failureBody(failure)
-    const length = varintLength(stream) + varintLength(sequence) + body.length
-    const at = session.controlFrame(type, length)
+    const at = this.#begin(type, stream, sequence, body.length)
+    this.session.control.buffer.set(body, at)
+  }
+
+  /** Writes a frame's subject, and returns the offset of its body. The lane may have a new buffer afterwards. */
+  #begin(type: number, stream: number, sequence: number, bodyBytes: number): number {
+    const { session } = this
+    const at = session.controlFrame(type, varintLength(stream) + varintLength(sequence) + bodyBytes)
     const { buffer } = session.control
-    buffer.set(body, writeVarint(buffer, writeVarint(buffer, at, stream), sequence))
+    return writeVarint(buffer, writeVarint(buffer, at, stream), sequence)
   }
 
   /** Ends the session because of a protocol violation by the peer. */

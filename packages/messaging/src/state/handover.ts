@@ -285,10 +285,8 @@ export class Handover {
 
   /** A handover reads or writes whole values, so the peer needs the right to call every method. */
   #authorize(from: NodeId): string | null {
-    const {
-      application,
-      environment: { access, directory },
-    } = this.#host
+    const { application, environment } = this.#host
+    const { access, directory } = environment
     if (access === null || access.isDryRun) return null
     const denial = directory.servers?.denial(application, from)
     if (denial) return denial.message

@@ -141,9 +141,8 @@ export class KeyCalls {
   }
 
   #enqueue(call: KeyCall, end: 'push' | 'unshift'): void {
-    const queue = this.#queues.get(call.key) ?? []
+    const queue = this.#queues.getOrInsert(call.key, [])
     queue[end]({ untilMs: this.#deps.clock.nowMs() + waitMs, scope: captureScope(), ...call })
-    this.#queues.set(call.key, queue)
     this.waiting += 1
   }
 

@@ -111,10 +111,7 @@ export function keyedState<T>(options: KeyedStateOptions<T>): KeyedState<T> {
     },
     [openState](host: StateHost, node: object): NodeState {
       const state = inRootContext(() => new NodeState(definition, settings, host))
-      byNode.set(
-        node,
-        (byNode.get(node) ?? new Map<string, NodeState>()).set(host.application, state),
-      )
+      byNode.getOrInsert(node, new Map()).set(host.application, state)
       return state
     },
   }

@@ -65,10 +65,8 @@ export class NodeState implements OpenState {
   #isClosed = false
 
   constructor(definition: object, options: KeyedStateOptions<unknown>, host: StateHost) {
-    const {
-      application,
-      environment: { scheduler, logger, idleWatch },
-    } = host
+    const { application, environment } = host
+    const { scheduler, logger, idleWatch } = environment
     if (options.onlyCallersOwn) host.environment.directory.servers?.limitToCallers(application)
     const counters = this.#counters
     const expiry =

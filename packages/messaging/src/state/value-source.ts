@@ -103,7 +103,7 @@ export class ValueSource {
 
   #isOnlyCopy(key: string): boolean {
     // A node that has only received entries has yet to call `load`. Only the kind of its result matters.
-    if (this.#home === 'unknown') new Promise((resolve) => resolve(this.#call(key))).catch(() => {})
+    if (this.#home === 'unknown') Promise.try(() => this.#call(key)).catch(() => {})
     return this.#home !== 'elsewhere'
   }
 }

@@ -24,7 +24,7 @@ import type { StreamHandler } from '../contracts/handler.ts'
 import { HandlerContext, originOf } from '../contracts/handler-context.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { AccessRules, IncomingLane, LaneRefusal, OutgoingLane } from '../ports.ts'
-import { Admission, type AdmissionDependencies, drainingFailure } from '../receive/admission.ts'
+import { Admission, drainingFailure } from '../receive/admission.ts'
 import type { Handlers } from '../receive/handlers.ts'
 import { runTraced, traceRejection } from '../receive/tracing.ts'
 import { CallCost } from '../routing/node-load.ts'
@@ -35,16 +35,12 @@ import { firstGrant } from './item-window.ts'
 import type { ConsumerHost } from './stream-consumer.ts'
 import { StreamConsumer } from './stream-consumer.ts'
 import type { ProducerHost } from './stream-producer.ts'
-import { StreamProducer, type StreamProducerDependencies } from './stream-producer.ts'
+import { StreamProducer } from './stream-producer.ts'
 
 /** A drain lets a stream reach this age, whatever its timeout. Replies end by then, and feeds do not. */
 const shortStreamMs = 10_000
 
 type StreamOutcome = 'delivered' | 'rejected' | 'unknown'
-
-type StreamLaneDependencies = AdmissionDependencies &
-  StreamProducerDependencies &
-  Pick<Environment, 'outbox' | 'options' | 'idleWatch' | 'tracing'>
 
 /**
  * The streaming replies of one application over one session, in both directions. Each end sends its requests,
@@ -56,7 +52,7 @@ export class StreamLane {
   readonly cost: CallCost = new CallCost()
   readonly #channel: PeerChannel
   readonly #handlers: Handlers
-  readonly #deps: StreamLaneDependencies
+  readonly #deps: Environment
   readonly #admission: Admission
   readonly #limit: SizeLimit
   /** @throws `LIMIT_STREAMS`, or the error that ended the session */
@@ -73,7 +69,7 @@ export class StreamLane {
   constructor(
     channel: PeerChannel,
     handlers: Handlers,
-    deps: StreamLaneDependencies,
+    deps: Environment,
     openLane: () => OutgoingLane,
   ) {
     const { streamsMax, streamsPerPeerMax = streamsMax } = deps.options

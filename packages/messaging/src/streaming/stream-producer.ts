@@ -33,11 +33,6 @@ export interface ProducerHost {
   finished(): void
 }
 
-export type StreamProducerDependencies = Pick<
-  Environment,
-  'codec' | 'messageBytesMax' | 'scheduler' | 'turn'
->
-
 /** The sending end of one streaming reply. Pulls from the handler only as fast as the consumer reads. */
 export class StreamProducer {
   /** When the stream times out; Infinity without a timeout. */
@@ -46,7 +41,7 @@ export class StreamProducer {
   readonly #host: ProducerHost
   readonly #handler: StreamHandler
   readonly #context: HandlerContext
-  readonly #deps: StreamProducerDependencies
+  readonly #deps: Environment
   readonly #pacing: StreamPacing
   /** When the running step began, or null between steps. */
   #stepStartedMs: number | null = null
@@ -65,7 +60,7 @@ export class StreamProducer {
     handler: StreamHandler,
     context: HandlerContext,
     window: StreamWindow,
-    deps: StreamProducerDependencies,
+    deps: Environment,
   ) {
     this.#host = host
     this.#deps = deps

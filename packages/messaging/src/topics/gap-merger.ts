@@ -32,9 +32,9 @@ export class GapMerger {
         merged.set(earlier, { reason, nodes: [...new Set(earlier?.nodes).add(node)] })
       this.#pending.set(subscription, merged.get(earlier) as Gap)
     }
-    const nodes = this.#nodesByReason.get(reason) ?? new Set()
+    const nodes = this.#nodesByReason.getOrInsert(reason, new Set())
     if (nodes.size === 0) this.#topic.gaps[reason] += 1
-    this.#nodesByReason.set(reason, nodes.add(node))
+    nodes.add(node)
     this.#timer ??= this.#deps.scheduler.immediate(this.#tick)
   }
 

@@ -34,11 +34,10 @@ export class HeldGaps {
       this.#release(peer)
       this.#report(reason, peer, audience)
     } else if (audience.length > 0) {
-      const hold = this.#holds.get(peer) ?? {
+      const hold = this.#holds.getOrInsertComputed(peer, () => ({
         gaps: new Map<Reason, Audience>(),
         timer: this.#scheduler.after(holdMs, () => this.#release(peer)),
-      }
-      this.#holds.set(peer, hold)
+      }))
       hold.gaps.delete(reason)
       hold.gaps.set(reason, audience)
     }

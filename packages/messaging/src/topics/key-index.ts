@@ -12,10 +12,7 @@ export class KeyIndex<Entry extends { readonly pattern: KeyPattern }> {
   add(entry: Entry): void {
     const mask = maskOf(entry.pattern)
     const text = textOf(entry.pattern, mask)
-    const table = this.#tables.getOrInsertComputed(
-      mask,
-      () => new Map<string, Entry | Set<Entry>>(),
-    )
+    const table = this.#tables.getOrInsertComputed(mask, () => new Map())
     const known = table.get(text)
     if (known instanceof Set) known.add(entry)
     else table.set(text, known === undefined ? entry : new Set([known, entry]))

@@ -1,9 +1,9 @@
-import { type HealthCheck, type NodeId, NodosumError } from '@nodosum/kernel'
+import type { HealthCheck, NodeId } from '@nodosum/kernel'
 import type { DrainStep, Guest, GuestWork, LeaveStep, MemberNews } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node/internal'
 import { checkContractCall } from '../base/call-checks.ts'
 import { copiedOptions } from '../base/copied-options.ts'
-import { limitReached } from '../base/failure.ts'
+import { limitReached, nodeClosed } from '../base/failure.ts'
 import type { TopicMethod } from '../contracts/method.ts'
 import type { PublishOptions } from '../contracts/publish-call.ts'
 import type { TopicCalls, TopicSnapshot } from '../contracts/topic-calls.ts'
@@ -49,7 +49,7 @@ export class LazyTopics implements Guest {
   ) => {
     try {
       checkContractCall('publish', topic, options)
-      if (this.#isClosed) throw closed()
+      if (this.#isClosed) throw nodeClosed()
       return (
         this.#ready()?.publisher.publish(topic, key, payload, options) ??
         this.#publishLater(topic, key, payload, options)
@@ -62,7 +62,7 @@ export class LazyTopics implements Guest {
   /** Not readonly, because the test cluster wraps it to record deliveries. */
   subscribe = (async (topic: TopicMethod, key: object, handler: unknown, options: unknown) => {
     checkContractCall('subscribe', topic, undefined)
-    if (this.#isClosed) throw closed()
+    if (this.#isClosed) throw nodeClosed()
     const copy = copiedKey('subscribe', topic, key)
     return await this.#call(0, (service) =>
       service.subscriber.subscribe(topic, copy, handler, options),
@@ -160,7 +160,7 @@ export class LazyTopics implements Guest {
   }
 
   #start(): TopicService {
-    if (!this.#mayStart) throw closed()
+    if (!this.#mayStart) throw nodeClosed()
     this.service = inRootContext(
       () => new (Service as typeof TopicService)(this.#deps, this.#drain),
     )
@@ -186,8 +186,4 @@ export class LazyTopics implements Guest {
     }
     return await run(this.service ?? this.#start())
   }
-}
-
-function closed(): NodosumError {
-  return new NodosumError('ERR_NODOSUM_SHUT_DOWN', 'this node is closed')
 }

@@ -1,6 +1,6 @@
-import { type HealthCheck, NodosumError } from '@nodosum/kernel'
+import type { HealthCheck } from '@nodosum/kernel'
 import { idleTickMs, type MemberNews, type TableSizes } from '@nodosum/kernel/internal'
-import { invalid } from '../base/failure.ts'
+import { invalid, nodeClosed } from '../base/failure.ts'
 import type { MessageContext } from '../contracts/handler-context.ts'
 import type { TopicMethod } from '../contracts/method.ts'
 import type { Environment } from '../environment/environment.ts'
@@ -69,7 +69,7 @@ export class TopicService {
 
   /** A closed node cannot sign off any more, so it must not confirm a subscription. */
   respond(status: unknown, context: MessageContext): Status {
-    if (this.#isClosed) throw closed()
+    if (this.#isClosed) throw nodeClosed()
     return this.exchange.respond(status, context)
   }
 
@@ -89,11 +89,8 @@ export class TopicService {
 
   /** Returns the contracts whose topics this node has used or a peer subscribes to. */
   contracts(): string[] {
-    const ids = new Set(
-      [this.topics.byId, ...this.peers.all.map(({ topics }) => topics)].flatMap((all) => [
-        ...all.keys(),
-      ]),
-    )
+    const tables = [this.topics.byId, ...this.peers.all.map(({ topics }) => topics)]
+    const ids = new Set(tables.flatMap((all) => [...all.keys()]))
     return [...ids].map((id) => id.slice(0, id.indexOf('/')))
   }
 
@@ -145,11 +142,11 @@ export class TopicService {
         this.exchange.sync()
         return true
       }, leftMs)
-    this.publisher.stop(closed())
+    this.publisher.stop(nodeClosed())
     this.feeds.stopStubs()
     await until(() => this.publisher.hasEnded && this.feeds.isSettled(this.exchange.self))
     this.#gaps.flush()
-    this.subscriber.close(closed())
+    this.subscriber.close(nodeClosed())
     await until(() => this.exchange.isSignedOff)
     if (this.#environment.directory.client === undefined) return
     // A client does not sign off, so nothing has waited for its messages yet.
@@ -158,14 +155,10 @@ export class TopicService {
 
   close(): void {
     this.#isClosed = true
-    this.publisher.close(closed())
+    this.publisher.close(nodeClosed())
     this.peers.close()
     this.#gaps.flush()
-    this.subscriber.close(closed())
-    this.feeds.close(closed())
+    this.subscriber.close(nodeClosed())
+    this.feeds.close(nodeClosed())
   }
-}
-
-function closed(): NodosumError {
-  return new NodosumError('ERR_NODOSUM_SHUT_DOWN', 'this node is closed')
 }

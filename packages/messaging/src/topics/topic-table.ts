@@ -128,11 +128,8 @@ export class TopicTable {
 
   snapshot(): Record<string, Record<string, TopicSnapshot>> {
     const contracts = new Map<string, Record<string, TopicSnapshot>>()
-    for (const { handlers, name, stats, gaps } of this.byId.values()) {
-      const topics = contracts.get(handlers.application) ?? {}
-      topics[name] = { ...stats, gaps: { ...gaps } }
-      contracts.set(handlers.application, topics)
-    }
+    for (const { handlers, name, stats, gaps } of this.byId.values())
+      contracts.getOrInsert(handlers.application, {})[name] = { ...stats, gaps: { ...gaps } }
     return Object.fromEntries(contracts)
   }
 
