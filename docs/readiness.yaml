@@ -421,7 +421,7 @@ requirements:
   - id: 2.3.5
     requirement: error budget per peer and application; the burn rate drives circuit breakers and alerts
     status: done
-    where: packages/messaging/src/policy/error-budget.ts
+    where: packages/messaging/src/policy/budgets.ts
     note: "A breaker opens on the burn rate of the last ten seconds: breakerErrorShare is 50 times the default errorBudgetShare. It ignores the long window, because a node that serves most requests is better than none."
     tests:
       - packages/messaging/test/request/breakers.test.ts
@@ -625,7 +625,7 @@ requirements:
   - id: 3.3.3
     requirement: correlation ids across nodes
     status: done
-    where: packages/messaging/src/contracts/handler-calls.ts
+    where: packages/messaging/src/contracts/handler-context.ts
     tests: [tests/calls/correlation.test.ts]
   - id: 3.3.4
     requirement: high-volume debug logs are sampled

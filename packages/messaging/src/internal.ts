@@ -2,8 +2,6 @@
 
 // For `@nodosum/jobs`, which builds on this package.
 export { captureOutgoing } from './application/checked-payload.ts'
-export { type TransactionBinder, withBoundTransaction } from './base/bind-transaction.ts'
-export { checkJobOptions } from './base/bullmq-options.ts'
 export { checkMethod, checkTarget, typedSendOptions } from './base/call-checks.ts'
 export { copiedOptions, copiedTarget, copyOf } from './base/copied-options.ts'
 export { declaredPaths } from './base/declared-path.ts'
@@ -32,6 +30,7 @@ export {
 export {
   type ClusterLimits,
   checkBackoff,
+  checkJobOptions,
   handlerOptions,
   integer,
   jobOptions,
@@ -42,13 +41,21 @@ export {
 export { membersOf } from './base/members-of.ts'
 export { isPinnedId } from './base/message-id.ts'
 export type { NodeContext } from './base/node-context.ts'
+export {
+  type GivenKey,
+  type JobKey,
+  type KeyedWork,
+  type OnMocked,
+  type ScopedKey,
+  type TransactionBinder,
+  withBoundTransaction,
+} from './base/outbox-port.ts'
 export { failingHandlerTitle, stuckJobsTitle } from './base/problem-titles.ts'
 export { isTooLarge, sizeLimitOf, tooLarge } from './base/size-limit.ts'
 export { validate } from './base/standard-schema.ts'
-export type { GivenKey, JobKey, KeyedWork, OnMocked, ScopedKey } from './base/stored-keys.ts'
 export { groupOf, isRule, keyOf, otherGroup, targetWithKey } from './base/target.ts'
+export { isEvent } from './contracts/definitions.ts'
 export type { DurableMessage } from './contracts/enqueue-call.ts'
-export { isEvent } from './contracts/event.ts'
 export type { MessageHandler } from './contracts/handler.ts'
 export { callHandler, HandlerContext, type Origin } from './contracts/handler-context.ts'
 export {
@@ -81,7 +88,7 @@ export { tracedFailure, withTrace } from './receive/tracing.ts'
 export { ClusterDirectory } from './routing/cluster-directory.ts'
 export { findNearest } from './routing/nearest.ts'
 export { ownerInGroup, shareOf } from './routing/rendezvous.ts'
-export { stateChannelOf } from './routing/state-channel.ts'
+export { stateChannelOf } from './routing/state-port.ts'
 export { canaryDraw, chooseByRule } from './send/choose-node.ts'
 export type { Fields } from './send/keyed-sends.ts'
 export { MessageRouter } from './send/message-router.ts'

@@ -1,8 +1,9 @@
-import { withBoundTransaction } from '../base/bind-transaction.ts'
-import { checkContractCall } from '../base/call-checks.ts'
+import { checkContractCall, checkRequest } from '../base/call-checks.ts'
+import type { RequestOptions } from '../base/call-options.ts'
 import { copiedOptions, copiedTarget } from '../base/copied-options.ts'
 import { validateOutgoing } from '../base/declared-fields.ts'
 import { declaredCause } from '../base/failure.ts'
+import { withBoundTransaction } from '../base/outbox-port.ts'
 import { type Schema, validate } from '../base/standard-schema.ts'
 import type { Target } from '../base/target.ts'
 import { ContractError, withDeclaration } from '../contracts/contract-error.ts'
@@ -194,4 +195,38 @@ export function contractCalls(
     ),
     stream,
   } as TypedCalls
+}
+
+export interface NamedCall {
+  readonly to: Target
+  readonly payload: unknown
+  readonly options?: RequestOptions
+}
+
+/**
+ * Calls a method by name, for tools that do not have its contract. Only the receiver validates the payload.
+ * Errors declared in the receiver's contract arrive as `ContractError`s.
+ *
+ * @param method null for the untyped handler
+ */
+export function requestByName(
+  application: Application,
+  method: string | null,
+  { to, payload, options }: NamedCall,
+  { codec }: Pick<Environment, 'codec'>,
+): Promise<unknown> {
+  checkRequest(to, options)
+  const contract: RequestContract = {
+    idempotent: false,
+    isManual: true,
+    read: (reply) => reply,
+    explain: async (error) => {
+      const declared = declaredCause(error)
+      if (declared === null || method === null) return error
+      const { code, data, message, node } = declared
+      const origin = { application: application.id, method, node }
+      return new ContractError(origin, code, codec.decode(data.bytes, data.cbor), message)
+    },
+  }
+  return application.request(to, payload, options, method, contract)
 }

@@ -12,17 +12,20 @@ import {
 } from '@nodosum/kernel/options/internal'
 import {
   correlationBytesMax,
+  filterTagsMax,
   headerNameBytesMax,
   headersMax,
   headerValueBytesMax,
   idempotencyKeyBytesMax,
   isHeaderText,
+  keyBytesMax,
+  tagBytesMax,
+  utf8Bytes,
 } from '../wire/envelope.ts'
 import type { BroadcastOptions, LaneOptions, RequestOptions, SendOptions } from './call-options.ts'
 import { copyOf } from './copied-options.ts'
 import { invalid } from './failure.ts'
 import { checkBackoff, integer, jobOptions, transactionOptions } from './job-options.ts'
-import { checkRule, isRuleLike } from './rule-checks.ts'
 
 const calls = {
   send: 'send(to, payload, options)',
@@ -113,7 +116,7 @@ export function checkSend(to: unknown, options: SendOptions | undefined): void {
   if (options !== undefined) {
     checkCallOptions(calls.send, options, sendKnown)
     checkGuarantee(calls.send, options)
-    checkKey(calls.send, to, options)
+    checkKeyTarget(calls.send, to, options)
   }
   checkTarget(calls.send, to)
 }
@@ -141,7 +144,11 @@ function checkGuarantee(call: string, options: SendOptions, declared?: Guarantee
 }
 
 /** Rejects an idempotency key with a list of nodes, because deduplication happens on a single node. */
-function checkKey(call: string, to: unknown, options: Pick<SendOptions, 'idempotencyKey'>): void {
+function checkKeyTarget(
+  call: string,
+  to: unknown,
+  options: Pick<SendOptions, 'idempotencyKey'>,
+): void {
   if (options.idempotencyKey === undefined || !Array.isArray(to)) return
   throw invalid(
     `${call}: idempotencyKey cannot be used with a list of nodes; call each node with a separate key, or use anyNode()`,
@@ -152,7 +159,7 @@ function checkKey(call: string, to: unknown, options: Pick<SendOptions, 'idempot
 export function checkRequest(to: unknown, options: RequestOptions | undefined): void {
   if (options !== undefined) {
     checkCallOptions(calls.request, options, requestKnown)
-    checkKey(calls.request, to, options)
+    checkKeyTarget(calls.request, to, options)
   }
   checkTarget(calls.request, to)
 }
@@ -265,7 +272,7 @@ export function checkContractCall(
   if (name === 'broadcast') checkBroadcastGuarantee(call, options, method as Guaranteed)
   const { to } = options as { to?: unknown }
   if (to === undefined) return
-  checkKey(call, to, options)
+  checkKeyTarget(call, to, options)
   checkTarget(call, to)
 }
 
@@ -338,4 +345,73 @@ function describeInvalidTarget(value: unknown): string {
     if (isThenable(value)) return 'is a Promise: await it first'
   }
   return quoting('is ', described(value), `; expected ${targets}`)
+}
+
+/** An unvalidated target rule. */
+interface RuleLike {
+  readonly kind: unknown
+  readonly key?: unknown
+  readonly tags?: unknown
+  readonly canary?: unknown
+}
+
+function isRuleLike(to: unknown): to is RuleLike {
+  return typeof to === 'object' && to !== null && 'kind' in to
+}
+
+/** @throws `CONFIG_INVALID` if the rule is invalid */
+function checkRule(call: string, { kind, key, tags, canary }: RuleLike): void {
+  if (kind !== 'any' && kind !== 'nearest' && kind !== 'owner') {
+    throw invalid(`${call}: to.kind must be 'any', 'nearest' or 'owner'`)
+  }
+  if (kind === 'owner') checkKey(call, 'the key of ownerOf', key)
+  if (tags !== undefined) checkTags(call, 'tags', tags)
+  if (canary === undefined) return
+  if (typeof canary !== 'object' || canary === null) {
+    throw invalid(`${call}: canary must be { tags, share, key }, not ${described(canary)}`)
+  }
+  const { tags: canaryTags, share, key: canaryKey, ...rest } = canary as Record<string, unknown>
+  const [other] = Object.keys(rest)
+  if (other !== undefined) {
+    throw invalid(`${call}: unknown canary option '${other}'; expected tags, share or key`)
+  }
+  checkTags(call, 'canary.tags', canaryTags)
+  if (Object.keys(canaryTags as object).length === 0) {
+    throw invalid(`${call}: canary.tags is empty, which would make every member a canary`)
+  }
+  if (typeof share !== 'number' || !(share >= 0 && share <= 1)) {
+    throw invalid(`${call}: canary.share must be a number from 0 to 1, not ${described(share)}`)
+  }
+  if (canaryKey !== undefined) checkKey(call, 'canary.key', canaryKey)
+}
+
+export function checkKey(call: string, what: string, key: unknown): void {
+  // A code unit takes at most three bytes, so most keys need no encoding (benchmark `nodosum-rate-limit`).
+  if (typeof key === 'string' && (3 * key.length <= keyBytesMax || utf8Bytes(key) <= keyBytesMax))
+    return
+  const rule = `${call}: ${what} must be a string of at most ${keyBytesMax} bytes, not `
+  throw invalid(
+    typeof key === 'string' ? `${rule}${utf8Bytes(key)} bytes` : quoting(rule, described(key)),
+  )
+}
+
+function checkTags(call: string, where: string, tags: unknown): void {
+  if (typeof tags !== 'object' || tags === null || Array.isArray(tags)) {
+    const example = "an object such as { zone: 'a' }"
+    throw invalid(`${call}: ${where} must be ${example}, not ${described(tags)}`)
+  }
+  const entries = Object.entries(tags)
+  if (entries.length > filterTagsMax) {
+    throw invalid(
+      `${call}: ${where} has ${entries.length} tags, over the limit of ${filterTagsMax}`,
+    )
+  }
+  for (const [name, value] of entries) {
+    if (typeof value !== 'string') {
+      throw invalid(`${call}: ${where}.${name} must be a string, not ${described(value)}`)
+    }
+    if (utf8Bytes(name) > tagBytesMax || utf8Bytes(value) > tagBytesMax) {
+      throw invalid(`${call}: ${where} has a tag over the limit of ${tagBytesMax} bytes`)
+    }
+  }
 }

@@ -1,4 +1,4 @@
-import { AsyncLocalStorage } from 'node:async_hooks'
+import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks'
 import { inRootContext } from '@nodosum/kernel/node/internal'
 import type { CallingHandler } from './calling-handler.ts'
 
@@ -50,4 +50,13 @@ export function waitingFor<Result>(call: Promise<Result>): Promise<Result> {
   const ended = (): void => handler.callEnded()
   call.then(ended, ended)
   return call
+}
+
+/** The AsyncLocalStorage stores of one moment. */
+export interface AsyncScope {
+  runInAsyncScope<Result>(run: () => Result): Result
+}
+
+export function captureScope(): AsyncScope {
+  return new AsyncResource('Nodosum')
 }

@@ -1,6 +1,5 @@
-import type { DatabaseClient } from '@nodosum/kernel'
-import type { TransactionBinder } from './bind-transaction.ts'
-import type { GivenKey, KeyedWork, OnMocked, ScopedKey } from './stored-keys.ts'
+import type { DatabaseClient, HandledKey, StoreSource } from '@nodosum/kernel'
+import { copyOf } from './copied-options.ts'
 
 /** The part of `JobsPort` that calls and handlers use. */
 export interface OutboxPort {
@@ -30,4 +29,58 @@ export interface OutboxPort {
 /** Read `outbox` for each call, because jobs attach after messaging is built. */
 export interface OutboxSlot {
   readonly outbox: OutboxPort
+}
+
+/** Receives the function that deletes a record of `firstTime`, if its transaction is a mock. */
+export type OnMocked = (undo: () => Promise<void>) => void
+
+/** An idempotency key and its scope. */
+export interface ScopedKey extends HandledKey {
+  /** Scopes the key to this node instead of all nodes that share the store. */
+  readonly isPinned: boolean
+}
+
+/** A call that is either the first with its key, or a repeat. */
+export interface KeyedWork {
+  /** A hash of who the call is for, or '' if it names nobody. Null unless middleware has let it pass. */
+  readonly caller: string | null
+  run(): unknown
+  /**
+   * Rejects if the call may not share the first one's outcome.
+   *
+   * @param firstCaller undefined if it is unknown
+   * @param first gives that outcome, unless it is a plain success
+   */
+  repeat(firstCaller: string | undefined, first?: () => unknown): unknown
+}
+
+export interface JobKey extends HandledKey {
+  readonly method: string | null
+}
+
+/** A key without a scope is not pinned. */
+export type GivenKey = HandledKey & {
+  readonly isPinned?: boolean
+  /** For `firstTime`. See `KeyedWork.caller`. */
+  readonly caller?: string | null
+}
+
+export type TransactionBinder = Pick<StoreSource, 'bindTransaction'>
+
+/**
+ * Runs a call with its option `transaction` bound to the transaction that is open now. Every call that takes the
+ * option must pass through here before its first await. Invalid options are left for the call to reject.
+ */
+export function withBoundTransaction<Options, Result>(
+  store: TransactionBinder | null,
+  options: Options,
+  call: (options: Options) => Result,
+): Result {
+  const given = (options as { readonly transaction?: DatabaseClient } | undefined)?.transaction
+  if (given === undefined || store?.bindTransaction === undefined) return call(options)
+  return store.bindTransaction(given, (transaction) => {
+    if (transaction === given) return call(options)
+    // Options may inherit defaults from a prototype.
+    return call({ ...copyOf(options as Options & object), transaction })
+  })
 }

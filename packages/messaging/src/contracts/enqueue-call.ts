@@ -3,7 +3,7 @@ import type { SendOptions } from '../base/call-options.ts'
 import type { InputOf, Schema } from '../base/standard-schema.ts'
 import type { Target, TargetRule } from '../base/target.ts'
 import type { LaneClass } from '../ports.ts'
-import type { EventDefinition } from './event.ts'
+import type { EventDefinition } from './definitions.ts'
 import type { MessageMethod } from './method.ts'
 import type { TypedSendOptions } from './typed-calls.ts'
 

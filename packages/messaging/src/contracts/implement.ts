@@ -2,10 +2,9 @@ import { NodosumError } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 import { isThenable } from '@nodosum/kernel/internal'
 import { type CallOptions, described } from '@nodosum/kernel/options/internal'
-import { checkJobOptions } from '../base/bullmq-options.ts'
 import { validateOutgoing } from '../base/declared-fields.ts'
 import { DeclaredFailure, inputRefused, invalid } from '../base/failure.ts'
-import { type ClusterLimits, workerOptions } from '../base/job-options.ts'
+import { type ClusterLimits, checkJobOptions, workerOptions } from '../base/job-options.ts'
 import {
   type InputOf,
   type OutputOf,
@@ -17,11 +16,11 @@ import { isKeyedState } from '../base/state-brand.ts'
 import { ContractError, declarationOf, isContractError } from './contract-error.ts'
 import type {
   Definition,
+  EventDefinition,
   MessageDefinition,
   RequestDefinition,
   StreamingDefinition,
 } from './definitions.ts'
-import type { EventDefinition } from './event.ts'
 import type { MethodHandler, RequestHandler } from './handler.ts'
 import { callHandler, HandlerContext, type MessageContext } from './handler-context.ts'
 import type { JobAttempt, JobContext } from './job-context.ts'

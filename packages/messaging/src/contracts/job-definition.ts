@@ -4,18 +4,22 @@ import {
   callFlag,
   described,
 } from '@nodosum/kernel/options/internal'
-import { checkJobOptions } from '../base/bullmq-options.ts'
 import { invalid } from '../base/failure.ts'
 import {
   checkBackoff,
+  checkJobOptions,
   handlerOptions,
   type JobOptions,
   jobOptions,
   millisecondsFrom,
 } from '../base/job-options.ts'
 import type { Schema } from '../base/standard-schema.ts'
-import { checkProperties, type MessageDefinition } from './definitions.ts'
-import { type EventDefinition, isEvent } from './event.ts'
+import {
+  checkProperties,
+  type EventDefinition,
+  isEvent,
+  type MessageDefinition,
+} from './definitions.ts'
 
 /** A job, whose handler can report progress, run steps and return a result. */
 export interface JobDefinition<

@@ -1,6 +1,6 @@
 import { hashText } from '@nodosum/kernel/internal'
 import { invalid } from '../base/failure.ts'
-import type { EventDefinition } from './event.ts'
+import type { EventDefinition } from './definitions.ts'
 import type { MethodHandler } from './handler.ts'
 import type { JobMethod } from './method.ts'
 

@@ -1,7 +1,7 @@
 import type { OutputOf, Schema } from '../base/standard-schema.ts'
 import type { MessageContext } from './handler-context.ts'
 import type { TopicMethod } from './method.ts'
-import type { PublishCall } from './publish-call.ts'
+import type { PublishCall } from './typed-calls.ts'
 
 /** A notice that a subscription may have missed messages. */
 export interface Gap {

@@ -1,18 +1,16 @@
-import { type ApplicationId, isNodosumError, type Scheduler } from '@nodosum/kernel'
-import type { EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
+import { type ApplicationId, isNodosumError } from '@nodosum/kernel'
+import type { EncodedPayload } from '@nodosum/kernel/codec'
 import { BoundedMap, isThenable, type TableSizes } from '@nodosum/kernel/internal'
-import { callerOf } from '../base/caller.ts'
 import { declaredFailure, keyReused, ReadyFailure, refusal } from '../base/failure.ts'
-import { fingerprintOf } from '../base/fingerprint.ts'
 import { messagingLimit } from '../base/limit.ts'
-import type { OutboxSlot } from '../base/outbox-port.ts'
-import type { JobKey, KeyedWork } from '../base/stored-keys.ts'
+import type { NodeContext } from '../base/node-context.ts'
+import type { JobKey, KeyedWork, OutboxSlot } from '../base/outbox-port.ts'
 import type { RequestHandler } from '../contracts/handler.ts'
 import type { HandlerContext, KeyedPassage } from '../contracts/handler-context.ts'
-import type { MessagingOptions } from '../options.ts'
 import type { Envelope } from '../wire/envelope.ts'
 import type { CallResult, KeyRoute } from '../wire/key-messages.ts'
 import { type Failure, shortFailure } from '../wire/message-frames.ts'
+import { callerOf, fingerprintOf } from './call-identity.ts'
 import { type CacheEntry, compactResult, IdempotencyCache, idOf } from './idempotency-cache.ts'
 import type { MovingKeys } from './moving-keys.ts'
 
@@ -37,11 +35,7 @@ interface IdempotentCall extends JobKey {
   readonly jobResult: (() => string | undefined) | null
 }
 
-interface IdempotencyDependencies {
-  readonly options: MessagingOptions
-  readonly scheduler: Scheduler
-  readonly codec: PayloadCodec
-  readonly messageBytesMax: number
+interface IdempotencyDependencies extends NodeContext {
   readonly jobs: OutboxSlot
 }
 

@@ -43,8 +43,7 @@ const stalledMs = 5_000
 /** How long the answer about a running call waits for its end. */
 const runningWaitMs = 1_000
 
-interface KeyCopiesDependencies
-  extends Pick<NodeContext, 'self' | 'scheduler' | 'random' | 'options'> {
+interface KeyCopiesDependencies extends NodeContext {
   readonly waits: Waits
   readonly idleWatch: IdleWatch
   readonly owners: KeyOwners

@@ -129,8 +129,7 @@ export class KeyLookups {
         .request(peer, { type: 'ask', ...route, idempotencyKey, view: view.hash })
         .catch(() => 'early')) as Answer
       if (answer === 'early') {
-        const sinceMs = silentSinceMs.get(peer) ?? sentMs
-        silentSinceMs.set(peer, sinceMs)
+        const sinceMs = silentSinceMs.getOrInsert(peer, sentMs)
         if (scheduler.nowMs() - sinceMs >= patienceMs) done.set(peer, false)
       } else silentSinceMs.delete(peer)
       if (typeof answer === 'string') await waits.pause(retryMs, undefined)

@@ -40,13 +40,11 @@ export interface DrainedLanes {
   peerChanged(isDraining: boolean): void
 }
 
-type Dependencies = Pick<Environment, 'directory' | 'drain' | 'idleWatch' | 'scheduler'>
-
 /** Agrees with the peer of one session on the last calls that a draining node takes. See decision 0069. */
 export class DrainAgreement {
   readonly #channel: PeerChannel
   readonly #lanes: DrainedLanes
-  readonly #deps: Dependencies
+  readonly #deps: Environment
   /** The stage that the peer has been told. */
   #told: DrainStage = 'serving'
   #round = 0
@@ -63,7 +61,7 @@ export class DrainAgreement {
   /** Set once the peer is closing. */
   #peerTaken: Marks | null = null
 
-  constructor(channel: PeerChannel, lanes: DrainedLanes, deps: Dependencies) {
+  constructor(channel: PeerChannel, lanes: DrainedLanes, deps: Environment) {
     this.#channel = channel
     this.#lanes = lanes
     this.#deps = deps

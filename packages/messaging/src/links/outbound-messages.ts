@@ -22,9 +22,7 @@ import {
   messageFrame,
   unawaitedName,
 } from '../wire/message-frames.ts'
-import { topicFrame } from '../wire/topic-frames.ts'
-import { topicsApplication } from '../wire/topics-application.ts'
-import { SentMethods } from './sent-methods.ts'
+import { topicFrame, topicsApplication } from '../wire/topic-frames.ts'
 
 /** @param lostBy the application under which to log the loss, or null if nothing is missing */
 export type ReportUndelivered = (message: Undelivered, lostBy: string | null) => void
@@ -155,11 +153,7 @@ export class OutboundMessages {
     }
     this.#traffic.payloadBytes.add(bytes.length)
     if ((marks & envelopeBit.gap) === 0)
-      this.#traffic.peers?.countMessage(
-        this.#channel.session.peer,
-        this.#traffic.application,
-        'messagesSent',
-      )
+      this.#traffic.peers?.countMessage(this.session.peer, this.application, 'messagesSent')
     // Sample one message at a time, so the clock is read once per batch of confirmations.
     if (this.#timed === 0 && !isUnhurried) {
       this.#timed = lane.sequence
@@ -316,5 +310,43 @@ export class OutboundMessages {
     }
     const hasClosed = isNodosumError(cause) && cause.details.isOrderly === true
     return hasClosed || (marks & envelopeBit.gap) !== 0 ? null : this.topicContract
+  }
+}
+
+/** Remembers the methods of a lane's unconfirmed messages. A run of equal headers takes one entry. */
+class SentMethods {
+  #runs: { readonly from: number; readonly headers: Uint8Array | null; readonly marks: number }[] =
+    []
+  #headers: Uint8Array | null = null
+  #marks = -1
+
+  add(sequence: number, headers: Uint8Array | null, marks: number): void {
+    if (headers === this.#headers && marks === this.#marks) return
+    this.#headers = headers
+    this.#marks = marks
+    this.#runs.push({ from: sequence, headers, marks })
+  }
+
+  /** Returns the method and the envelope bits of a message. */
+  get(sequence: number): { readonly method: string | null; readonly marks: number } {
+    const run = this.#runs[this.#indexOf(sequence)]
+    return { method: methodOf(run?.headers ?? null), marks: run?.marks ?? 0 }
+  }
+
+  /** Forgets the messages before this one. It waits until they fill half of the list, to stay cheap. */
+  settled(sequence: number): void {
+    if (this.#runs.length < 2) return
+    const count = this.#indexOf(sequence)
+    if (2 * count >= this.#runs.length) this.#runs = this.#runs.slice(count)
+  }
+
+  #indexOf(sequence: number): number {
+    let [low, high] = [0, this.#runs.length]
+    while (low < high) {
+      const middle = (low + high) >>> 1
+      if ((this.#runs[middle]?.from ?? 0) <= sequence) low = middle + 1
+      else high = middle
+    }
+    return low - 1
   }
 }

@@ -1,16 +1,15 @@
 import type { Logger } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 import { errorFields, isThenable } from '@nodosum/kernel/internal'
-import { type AsyncScope, captureScope } from '../base/async-scope.ts'
 import { isCancellation } from '../base/cancellation.ts'
+import { type AsyncScope, captureScope } from '../base/current-handler.ts'
 import type {
   HandlerContext,
   HandlerInterceptor,
   MessageContext,
 } from '../contracts/handler-context.ts'
 import { adapterMarkOf } from './adapter-mark.ts'
-import { Chain, type Next } from './chain.ts'
-import { InterceptedStream } from './intercepted-stream.ts'
+import { Chain, InterceptedStream, type Next } from './chain.ts'
 
 /** One run of a handler, as middleware and `onError` receive it. */
 export interface IncomingCall {

@@ -1,13 +1,11 @@
-import { withBoundTransaction } from '../base/bind-transaction.ts'
 import { checkContractCall, checkMetadata } from '../base/call-checks.ts'
 import type { SendOptions } from '../base/call-options.ts'
 import { copiedOptions } from '../base/copied-options.ts'
-import type { OutboxSlot } from '../base/outbox-port.ts'
+import { type OutboxSlot, withBoundTransaction } from '../base/outbox-port.ts'
 import type { MethodName } from '../contracts/method.ts'
 import type { TypedCalls } from '../contracts/typed-calls.ts'
 import type { AdapterMark } from './adapter-mark.ts'
-import { Chain, type Next } from './chain.ts'
-import { InterceptedStream } from './intercepted-stream.ts'
+import { Chain, InterceptedStream, type Next } from './chain.ts'
 
 /** A call that this node is about to make. Middleware may change its metadata before `next()`. */
 export interface OutgoingCall {

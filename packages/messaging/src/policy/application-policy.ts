@@ -15,18 +15,21 @@ import {
 import { invalid } from '../base/failure.ts'
 import type { Avoided } from '../base/target.ts'
 import { type ApplicationOptions, applicationDefaults, applicationOptions } from '../options.ts'
-import { MethodLoads } from '../routing/method-loads.ts'
 import { MethodRoutes } from '../routing/method-routes.ts'
+import { MethodLoads } from '../routing/node-load.ts'
 import { type SlowCall, SlowestCalls } from '../stats/slowest-calls.ts'
-import { ApplicationBreakers } from './application-breakers.ts'
 import {
   ErrorBudget,
   type ErrorBudgetSnapshot,
   type PeerErrorBudgetSnapshot,
-} from './error-budget.ts'
+  RetryBudget,
+} from './budgets.ts'
 import { Quotas } from './quotas.ts'
-import type { RequestBreaker, RequestBreakerSnapshot } from './request-breaker.ts'
-import { RetryBudget } from './retry-budget.ts'
+import {
+  ApplicationBreakers,
+  type RequestBreaker,
+  type RequestBreakerSnapshot,
+} from './request-breaker.ts'
 
 /** Retry, request and circuit breaker stats of an application. */
 export interface PolicySnapshot {

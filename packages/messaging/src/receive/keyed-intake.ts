@@ -1,7 +1,7 @@
 import { isThenable, quoting } from '@nodosum/kernel/internal'
 import { refusal } from '../base/failure.ts'
 import type { MessageHandler } from '../contracts/handler.ts'
-import type { KeyGate } from '../routing/key-gate.ts'
+import type { KeyGate } from '../routing/state-port.ts'
 import { envelopeBit } from '../wire/envelope.ts'
 import type { Failure } from '../wire/message-frames.ts'
 

@@ -3,7 +3,7 @@ import { declaredCause } from '../base/failure.ts'
 import type { Attempt, OutboundRequests } from '../links/outbound-requests.ts'
 import type { BreakerWindow } from '../policy/method-breaker.ts'
 import type { RequestBreaker } from '../policy/request-breaker.ts'
-import type { MethodLoad } from '../routing/method-loads.ts'
+import type { MethodLoad } from '../routing/node-load.ts'
 import type { CountOutcome } from '../stats/canary-counters.ts'
 
 /** A timeout that fires later than this shows that the caller's own event loop was blocked. */

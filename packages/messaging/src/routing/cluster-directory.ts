@@ -1,7 +1,7 @@
 import type { ApplicationId, NodeId, NodosumError } from '@nodosum/kernel'
 import { cohortTag, type MemberRecord, reservedPrefix } from '@nodosum/kernel/internal'
 import type { Directory, Membership } from '../ports.ts'
-import { stateChannelPrefix } from './state-channel.ts'
+import { stateChannelPrefix } from './state-port.ts'
 
 /** Placeholder round-trip time for unmeasured members, so that they rank after measured ones. */
 const unmeasuredMs = 1e6
@@ -130,17 +130,13 @@ export class ClusterDirectory implements Directory {
   }
 
   unreachable(application: ApplicationId): readonly NodeId[] {
-    let found = this.#unreachable.get(application)
-    if (found === undefined) {
-      found = this.processes()
-        .filter(
-          ({ state, applications }) => state === 'failed' && applications.includes(application),
-        )
-        .map(({ nodeId }) => nodeId)
-      this.#unreachable.set(application, found)
-    }
-    return found
+    return this.#unreachable.getOrInsertComputed(application, this.#findFailed)
   }
+
+  readonly #findFailed = (application: string): NodeId[] =>
+    this.processes()
+      .filter(({ state, applications }) => state === 'failed' && applications.includes(application))
+      .map(({ nodeId }) => nodeId)
 
   recentlyFailed(application: ApplicationId): readonly NodeId[] {
     const failed = this.unreachable(application)

@@ -2,7 +2,6 @@ import type { ApplicationId, HealthCheck, HealthProblem } from '@nodosum/kernel'
 import { BoundedMap, healthCheck, type TableSizes } from '@nodosum/kernel/internal'
 import { Application } from '../application/application.ts'
 import { limitReached } from '../base/failure.ts'
-import { jobsApplication } from '../base/jobs-application.ts'
 import { messagingLimit } from '../base/limit.ts'
 import type { MessageContext } from '../contracts/handler-context.ts'
 import type { Environment } from '../environment/environment.ts'
@@ -11,11 +10,11 @@ import type { ApplicationOptions } from '../options.ts'
 import { ApplicationPolicy } from '../policy/application-policy.ts'
 import type { ApplicationSnapshot } from '../policy/application-snapshot.ts'
 import { Handlers } from '../receive/handlers.ts'
-import { stateChannelPrefix } from '../routing/state-channel.ts'
+import { stateChannelPrefix } from '../routing/state-port.ts'
 import { inFlight } from '../stats/delivery-ledger.ts'
 import { idempotencyApplication } from '../wire/key-messages.ts'
-import { topicsApplication } from '../wire/topics-application.ts'
-import { hangingMethods } from './hanging-methods.ts'
+import { topicsApplication } from '../wire/topic-frames.ts'
+import { jobsApplication } from './jobs-port.ts'
 
 interface Registered {
   readonly application: Application
@@ -190,4 +189,23 @@ function defaultsOf(id: string, defaults: ApplicationOptions): ApplicationOption
   const hasLongHandlers =
     id === jobsApplication || id === idempotencyApplication || id.startsWith(stateChannelPrefix)
   return hasLongHandlers ? { ...defaults, handlerConcurrencyMax: 65_536 } : defaults
+}
+
+/** A few late handlers are ordinary, for example if their callers have short timeouts. */
+const handlersMin = 10
+
+/** Names the methods whose request handlers go on after their callers have given up. */
+function hangingMethods({ application, requests }: Handlers): HealthProblem[] {
+  return [...requests.overdue()]
+    .filter(([, count]) => count >= handlersMin)
+    .map(([method, count]) => {
+      const name = method === null ? application : `${application}/${method}`
+      return {
+        title: `Handlers of ${name} hang`,
+        detail: `${count} handlers of ${name} are still running after their requests have timed out`,
+        remedy:
+          'Check what the handler waits for, and pass context.signal to it, so that it ends with its request.',
+        subject: { kind: 'application', name: application },
+      }
+    })
 }

@@ -10,6 +10,9 @@ import type { Implementation } from '../contracts/implement.ts'
 import type { JobBridge, JobReceiver } from '../receive/job-bridge.ts'
 import { messageFrame } from '../wire/message-frames.ts'
 
+/** The internal application that carries the control messages of jobs. */
+export const jobsApplication = 'nodosum.jobs'
+
 export interface JobsPort {
   readonly outbox: OutboxPort
   readonly calls: EnqueuePort

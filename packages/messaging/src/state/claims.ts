@@ -2,7 +2,7 @@ import { type NodeId, NodosumError, type TimerHandle } from '@nodosum/kernel'
 import { sleep, within } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node/internal'
 import { rendezvousOwner } from '../routing/rendezvous.ts'
-import { ClaimProgress } from './claim-progress.ts'
+import { ClaimProgress, PullPace } from './claim-progress.ts'
 import type { EntryTable } from './entry-table.ts'
 import type { Handover } from './handover.ts'
 import {
@@ -15,7 +15,6 @@ import {
   parseRequest,
 } from './messages.ts'
 import type { Peer, Peers } from './peers.ts'
-import { PullPace } from './pull-pace.ts'
 import type { StateHost } from './types.ts'
 
 const prepareTimeoutMs = 3_000

@@ -1,6 +1,6 @@
 import { type Clock, type ErrorCode, NodosumError } from '@nodosum/kernel'
 import { type IdleWatch, isThenable } from '@nodosum/kernel/internal'
-import { type AsyncScope, captureScope } from '../base/async-scope.ts'
+import { type AsyncScope, captureScope } from '../base/current-handler.ts'
 import type { Entry, EntryTable } from './entry-table.ts'
 import type { StateCounters, StateEntry } from './types.ts'
 import { type Backup, EntryHandle, type ValueSource } from './value-source.ts'

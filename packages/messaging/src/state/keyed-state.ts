@@ -6,9 +6,9 @@ import {
   checkCallOptions,
   checkFunction,
 } from '@nodosum/kernel/options/internal'
+import { checkKey } from '../base/call-checks.ts'
 import { invalid, keyMovedFailure, ReadyFailure, refusal } from '../base/failure.ts'
 import { asKeyMove } from '../base/job-errors.ts'
-import { checkKey } from '../base/rule-checks.ts'
 import { isSchema } from '../base/standard-schema.ts'
 import { openState } from '../base/state-brand.ts'
 import { HandlerContext, type MessageContext } from '../contracts/handler-context.ts'

@@ -1,16 +1,14 @@
-import type { HealthProblem, NodeId, TimerHandle } from '@nodosum/kernel'
-import type { TableSizes } from '@nodosum/kernel/internal'
+import type { Clock, HealthProblem, Logger, NodeId, TimerHandle } from '@nodosum/kernel'
+import { errorFields, LogThrottle, type TableSizes } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node/internal'
 import { checkFunction } from '@nodosum/kernel/options/internal'
+import { checkKey } from '../base/call-checks.ts'
 import { requestProblemTitles, stuckJobsTitle } from '../base/problem-titles.ts'
-import { checkKey } from '../base/rule-checks.ts'
 import type { HandlerContext } from '../contracts/handler-context.ts'
 import { rendezvousOwner } from '../routing/rendezvous.ts'
 import { Claims } from './claims.ts'
 import { DeferredAborts } from './deferred-aborts.ts'
-import { DiscardLog } from './discard-log.ts'
-import { type Entry, EntryTable } from './entry-table.ts'
-import { Expiry } from './expiry.ts'
+import { type Entry, EntryTable, Expiry } from './entry-table.ts'
 import { Handover } from './handover.ts'
 import { type Caller, KeyCalls, type KeyStatus, waitingMax, waitMs } from './key-calls.ts'
 import { Loans } from './loans.ts'
@@ -286,5 +284,33 @@ export class NodeState implements OpenState {
     this.#calls.review()
     this.#loans.review()
     this.#table.sweep(sweepMax)
+  }
+}
+
+const discardLogIntervalMs = 10_000
+
+/** Logs the entries of one application that are discarded because a callback has thrown. Keys are private, so it omits them. */
+class DiscardLog {
+  readonly #application: string
+  readonly #logger: Logger
+  readonly #clock: Clock
+  readonly #throttle = new LogThrottle(discardLogIntervalMs)
+  #count = 0
+
+  constructor(application: string, logger: Logger, clock: Clock) {
+    this.#application = application
+    this.#logger = logger
+    this.#clock = clock
+  }
+
+  readonly report = (error: unknown): void => {
+    this.#count += 1
+    if (!this.#throttle.allows(this.#clock.nowMs())) return
+    const [application, count] = [this.#application, this.#count]
+    this.#count = 0
+    this.#logger.warn(
+      { event: 'state.discarded', application, count, ...errorFields(error) },
+      `an entry of ${application} will be loaded again, because its callback threw`,
+    )
   }
 }

@@ -1,5 +1,5 @@
 import type { ApplicationId, ControlChannel, NodeId, NodosumError } from '@nodosum/kernel'
-import { stateChannelOf } from '../routing/state-channel.ts'
+import { stateChannelOf } from '../routing/state-port.ts'
 import type { Borrow, Lend, Prepare, Pull } from './messages.ts'
 import type { StateHost } from './types.ts'
 

@@ -3,7 +3,7 @@ import type { TableSizes } from '@nodosum/kernel/internal'
 import type { Schema } from '../base/standard-schema.ts'
 import type { MessageContext } from '../contracts/handler-context.ts'
 import type { Environment } from '../environment/environment.ts'
-import type { KeyGate } from '../routing/key-gate.ts'
+import type { KeyGate } from '../routing/state-port.ts'
 
 /** The options of `keyedState`. `handover` is required unless `load` returns a promise. */
 export type KeyedStateOptions<T> = {

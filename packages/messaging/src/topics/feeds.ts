@@ -1,18 +1,17 @@
-import type { ErrorCode, NodeId, NodosumError } from '@nodosum/kernel'
+import type { ErrorCode, NodeId, NodosumError, Scheduler, TimerHandle } from '@nodosum/kernel'
 import type { EncodedPayload } from '@nodosum/kernel/codec'
 import { toOwnedPayload } from '@nodosum/kernel/codec/internal'
 import type { TableSizes } from '@nodosum/kernel/internal'
 import { BroadcastBudget } from '../overload/broadcast-budget.ts'
+import type { OutgoingLane } from '../ports.ts'
 import type { TopicDependencies } from './dependencies.ts'
 import { Feed, type FeedDependencies } from './feed.ts'
-import { FeedBudget } from './feed-budget.ts'
-import { copySettings, type QueuedMessage } from './feed-queue.ts'
+import { copySettings, FeedBudget, type QueuedMessage } from './feed-queue.ts'
 import { type KeptMessage, KeptMessages } from './keys/kept-messages.ts'
 import { type Address, type Route, routeOf } from './keys/key-hashes.ts'
 import type { Peer } from './peer.ts'
 import { type Pace, PublishPacer } from './publish-pacer.ts'
 import type { Topic, TopicTable } from './topic-table.ts'
-import { WriteCoalescer } from './write-coalescer.ts'
 
 /** The outcome of a client's message at one subscriber. */
 export interface ConfirmedCopy {
@@ -287,5 +286,63 @@ function toQueued(topic: Topic, prefix: Uint8Array, payload: EncodedPayload): Qu
     topic,
     bytes: payload.bytes.length + prefix.length,
     copies: 0,
+  }
+}
+
+const floodIntervalMs = 4
+/** Messages per interval from which writes are coalesced: 50,000 a second. */
+const floodMin = 200
+
+/**
+ * Flushes the lanes of a flooding publisher once per interval, or after a turn without messages.
+ * A write in every turn takes almost half of its CPU time (benchmark `nodosum-publish-bytes`).
+ */
+class WriteCoalescer {
+  readonly #scheduler: Scheduler
+  /** At most one per feed. */
+  readonly #corked: OutgoingLane[] = []
+  #count = 0
+  #sinceMs = 0
+  #isFlood = false
+  /** Whether a message was published since the last check. */
+  #isBusy = false
+  #check: TimerHandle | null = null
+
+  constructor(scheduler: Scheduler) {
+    this.#scheduler = scheduler
+  }
+
+  /** Counts a message. Returns true if its lanes should be corked. */
+  published(nowMs: number): boolean {
+    this.#count += 1
+    if (nowMs - this.#sinceMs >= floodIntervalMs) {
+      this.#isFlood = this.#count >= floodMin && nowMs - this.#sinceMs < 2 * floodIntervalMs
+      this.#sinceMs = nowMs
+      this.#count = 0
+      this.#uncork()
+    }
+    if (!this.#isFlood) return false
+    this.#isBusy = true
+    this.#check ??= this.#scheduler.immediate(this.#checkIdle)
+    return true
+  }
+
+  cork(lane: OutgoingLane | undefined): void {
+    if (lane?.cork?.()) this.#corked.push(lane)
+  }
+
+  close(): void {
+    this.#check?.cancel()
+    this.#uncork()
+  }
+
+  readonly #checkIdle = (): void => {
+    this.#check = this.#isBusy ? this.#scheduler.immediate(this.#checkIdle) : null
+    if (!this.#isBusy) this.#uncork()
+    this.#isBusy = false
+  }
+
+  #uncork(): void {
+    for (const lane of this.#corked.splice(0)) lane.uncork?.()
   }
 }

@@ -1,7 +1,7 @@
 import { NodosumError } from '@nodosum/kernel'
 import type { EncodedPayload } from '@nodosum/kernel/codec'
 import { toOwnedPayload } from '@nodosum/kernel/codec/internal'
-import { listNames } from '@nodosum/kernel/internal'
+import { listNames, shortText } from '@nodosum/kernel/internal'
 import { validateOutgoing } from '../base/declared-fields.ts'
 import { limitReached } from '../base/failure.ts'
 import { isTooLarge, tooLarge } from '../base/size-limit.ts'
@@ -9,8 +9,8 @@ import type { ValidationResult } from '../base/standard-schema.ts'
 import { unwrap } from '../contracts/implement.ts'
 import { KeyedQueue } from '../contracts/keyed-queue.ts'
 import type { TopicMethod } from '../contracts/method.ts'
-import type { PublishOptions } from '../contracts/publish-call.ts'
 import { parseKey } from '../contracts/topic-key.ts'
+import type { PublishOptions } from '../contracts/typed-calls.ts'
 import type { Environment } from '../environment/environment.ts'
 import { adapterMarkOf } from '../middleware/adapter-mark.ts'
 import { burstBytesMax, copyOverheadBytes } from '../overload/broadcast-budget.ts'
@@ -19,12 +19,10 @@ import { encodeHeaders } from '../wire/envelope.ts'
 import { type ConfirmedCopy, type Feeds, isUnconfirmed } from './feeds.ts'
 import type { Address } from './keys/key-hashes.ts'
 import type { Peer } from './peer.ts'
-import { PrefixCache } from './prefix-cache.ts'
 import type { Pace } from './publish-pacer.ts'
 import type { StatusExchange } from './status-exchange.ts'
-import type { Topic, TopicTable } from './topic-table.ts'
+import { type Topic, type TopicTable, withDeadline } from './topic-table.ts'
 import { encodePrefix } from './topic-wire.ts'
-import { withDeadline } from './validation.ts'
 
 /** What a client has learned: the members that did not list their topics, why it knows none, or that none runs. */
 type Lookup = readonly Peer[] | NodosumError | 'cluster-down'
@@ -326,4 +324,34 @@ function checkCopies(
   const nodes = copies.map(({ peer }) => peer.nodeId)
   const message = `access rules denied the message to ${topic.label} for every subscriber (${listNames(nodes)}); allow this client to publish, and them to subscribe`
   throw new NodosumError('ERR_NODOSUM_ACL_DENIED', message, { details: { nodes } })
+}
+
+const prefixesMax = 1_024
+
+interface CachedPrefix {
+  readonly method: TopicMethod
+  readonly values: readonly string[]
+  readonly prefix: Uint8Array
+}
+
+/**
+ * The encoded topic names and keys of recent messages without headers. Encoding them is a tenth of the cost of
+ * publishing a small message (benchmark `nodosum-publish-bytes`).
+ */
+class PrefixCache {
+  /** By the key's last part, which is usually the most specific. */
+  readonly #entries = new Map<string | undefined, CachedPrefix>()
+
+  get(method: TopicMethod, values: readonly string[]): Uint8Array {
+    const last = values.at(-1)
+    const known = this.#entries.get(last)
+    if (known?.method === method && values.every((value, at) => value === known.values[at]))
+      return known.prefix
+    const block = encodeHeaders({ method: method.name }) as Uint8Array
+    const prefix = encodePrefix(block, { parts: method.key, values })
+    if (this.#entries.size >= prefixesMax) this.#entries.clear()
+    const copies = values.map((value) => shortText(value, value.length))
+    this.#entries.set(copies.at(-1), { method, values: copies, prefix })
+    return prefix
+  }
 }

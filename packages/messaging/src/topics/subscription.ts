@@ -1,3 +1,4 @@
+import type { Scheduler } from '@nodosum/kernel'
 import { copyOfData } from '../base/copy-of-data.ts'
 import type { Origin } from '../contracts/handler-context.ts'
 import type { TopicMethod } from '../contracts/method.ts'
@@ -10,8 +11,6 @@ import {
   type SharedPayload,
 } from '../overload/broadcast-budget.ts'
 import type { Envelope } from '../wire/envelope.ts'
-import { addAbortListener, removeAbortListener } from './abort-listeners.ts'
-import { CatchUp } from './catch-up.ts'
 import type { StubReader } from './keys/stub-reader.ts'
 import type { TopicDrain } from './topic-drain.ts'
 import type { Topic } from './topic-table.ts'
@@ -174,5 +173,80 @@ export abstract class BaseSubscription implements Subscription {
 
   #exceeds(share: number): boolean {
     return this.#backlog >= share * backlogMax || this.#backlogBytes >= share * backlogBytesMax
+  }
+}
+
+interface AbortListener {
+  handleEvent(): void
+}
+
+/** `addEventListener` scans a signal's listeners, so each signal gets only one, which calls all of these. */
+const listenersBySignal = new WeakMap<AbortSignal, Set<AbortListener>>()
+
+export function addAbortListener(signal: AbortSignal, listener: AbortListener): void {
+  const listeners = listenersBySignal.get(signal) ?? new Set()
+  if (listeners.size === 0) signal.addEventListener('abort', callListeners)
+  listenersBySignal.set(signal, listeners.add(listener))
+}
+
+export function removeAbortListener(signal: AbortSignal, listener: AbortListener): void {
+  const listeners = listenersBySignal.get(signal)
+  listeners?.delete(listener)
+  if (listeners?.size === 0) signal.removeEventListener('abort', callListeners)
+}
+
+function callListeners(this: AbortSignal): void {
+  for (const listener of listenersBySignal.get(this) ?? []) listener.handleEvent()
+}
+
+/**
+ * A full subscription that makes no room within a second is not waited for again. That second is counted in
+ * several checks, so that a blocked event loop counts as only one of them.
+ */
+const checkMs = 100
+const checksMax = 10
+
+/** How long in total a subscription may delay the others of its contract. */
+const sharedDelayMaxMs = 5_000
+
+/** The waits for one subscription, from when its backlog fills up until it has caught up. */
+class CatchUp {
+  /** Resolves when the current wait ends. */
+  pending: Promise<void> | null = null
+  readonly #scheduler: Scheduler
+  #end: (() => void) | null = null
+  #delayedMs = 0
+  #isTooSlow = false
+
+  constructor(scheduler: Scheduler) {
+    this.#scheduler = scheduler
+  }
+
+  /** Returns null if the subscription has had its chance. */
+  wait(isShared: boolean): Promise<void> | null {
+    if (this.pending !== null) return this.pending
+    if (this.#isTooSlow || (isShared && this.#delayedMs >= sharedDelayMaxMs)) return null
+    const { promise, resolve } = Promise.withResolvers<void>()
+    const startMs = this.#scheduler.nowMs()
+    let checks = 0
+    const check = (): void => {
+      this.#isTooSlow = ++checks === checksMax
+      if (this.#isTooSlow) this.endWait()
+      else timer = this.#scheduler.after(checkMs, check)
+    }
+    let timer = this.#scheduler.after(checkMs, check)
+    this.#end = () => {
+      this.#delayedMs += this.#scheduler.nowMs() - startMs
+      timer.cancel()
+      resolve()
+    }
+    this.pending = promise
+    return promise
+  }
+
+  endWait(): void {
+    this.#end?.()
+    this.#end = null
+    this.pending = null
   }
 }

@@ -6,14 +6,12 @@ import type { Environment } from '../environment/environment.ts'
 import { adapterMarkOf } from '../middleware/adapter-mark.ts'
 import type { BroadcastBudget } from '../overload/broadcast-budget.ts'
 import { GapMerger } from './gap-merger.ts'
-import { type CachedKey, KeyCache } from './key-cache.ts'
-import { KeyIndex } from './key-index.ts'
+import { type CachedKey, KeyCache, KeyIndex } from './key-index.ts'
 import { type Interest, Labels } from './keys/interest.ts'
 import type { BaseSubscription, Delivery, SubscriptionOwner } from './subscription.ts'
 import type { TopicDrain } from './topic-drain.ts'
-import type { Caller, Topic } from './topic-table.ts'
+import { type Caller, type Topic, withDeadline } from './topic-table.ts'
 import type { WireKey } from './topic-wire.ts'
-import { withDeadline } from './validation.ts'
 
 /** Longer lists are not cached, because each key would hold its own copy of the wildcard subscriptions. */
 const cachedMatchesMax = 16

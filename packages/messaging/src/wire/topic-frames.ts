@@ -1,3 +1,8 @@
+import type { ApplicationId } from '@nodosum/kernel'
+
+/** The internal application of topics: status requests, and one message lane per contract. */
+export const topicsApplication = 'nodosum.topics' as ApplicationId
+
 /**
  * The control frames that route a topic lane by key. Each starts with varints for the lane and a number. They end
  * a session with an earlier release, so only a publisher whose status has `takesFilters` gets a first one.

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { MemoryBudget } from '../../src/overload/memory-budget.ts'
-import { ErrorBudget } from '../../src/policy/error-budget.ts'
-import { RetryBudget } from '../../src/policy/retry-budget.ts'
+import { ErrorBudget, RetryBudget } from '../../src/policy/budgets.ts'
 
 describe('a retry budget', () => {
   const settings = { retryShare: 0.1, retriesPerSecondMin: 0 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { stateChannelOf } from '../../src/routing/state-channel.ts'
+import { stateChannelOf } from '../../src/routing/state-port.ts'
 import { settle, TestCluster } from '../cluster.ts'
 
 it('a node still lends more keys at once than the default limit after it was reconfigured', async () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { TopicLosses } from '../../src/topics/topic-losses.ts'
+import { TopicLosses } from '../../src/topics/topic-table.ts'
 
 test('repeated gaps are an incident until they stop, but a few are not', () => {
   const losses = new TopicLosses()
