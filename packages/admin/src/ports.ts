@@ -11,9 +11,8 @@ import type {
   CanaryCounts,
   CanaryWatch,
   JobData,
-  JobListOptions,
+  JobLabels,
   JobMethod,
-  JobSelection,
   JobStoreNodes,
   MissingNode,
   Schedules,
@@ -176,13 +175,30 @@ export interface AdminNode {
   answer(handler: (request: unknown, peer: ControlCaller) => unknown): void
 }
 
+/** Selects the jobs that match all of its fields; see `node.jobs.list`. */
+export interface JobSelection extends JobLabels {
+  readonly id?: string
+  readonly since?: Date
+  readonly until?: Date
+}
+
+export interface JobListQuery extends JobSelection {
+  readonly application?: string | undefined
+  readonly method?: string | undefined
+  readonly state?: KeptJob['state'] | undefined
+  readonly after?: string | undefined
+  readonly limit: number
+  readonly newestFirst?: boolean | undefined
+  readonly withPayloads?: boolean | undefined
+}
+
 /** `id` is the caller's own id, or else the message id. */
 type ListedJob = KeptJob & { readonly id?: string; readonly payload?: unknown }
 
 /** The jobs of the whole cluster; see `node.jobs`. A change resolves with false if the job is running, dead or unknown. */
 export interface ClusterJobs {
   get(messageId: string): Promise<Job | null>
-  list(query: JobListOptions): Promise<JobPage<ListedJob>>
+  list(query: JobListQuery): Promise<JobPage<ListedJob>>
   count(query: {
     readonly application?: string | undefined
     readonly group?: string | undefined
@@ -213,7 +229,7 @@ export interface ClusterJobs {
 /** Job queries that skip the nodes that do not respond. */
 export interface JobInspector {
   /** @param payloadBytesMax with `withPayloads`: larger payloads are left out */
-  list(query: JobListOptions, payloadBytesMax?: number): Promise<JobPage<ListedJob>>
+  list(query: JobListQuery, payloadBytesMax?: number): Promise<JobPage<ListedJob>>
   reports(recentOf: string | undefined): Promise<{
     readonly reports: readonly NodeJobReport[]
     readonly missing: readonly MissingNode[]

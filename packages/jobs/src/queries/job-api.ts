@@ -4,8 +4,6 @@ import type {
   BulkOptions,
   Job,
   JobLabels,
-  JobListOptions,
-  JobSelection,
   KeptState,
   StoredSchedule,
 } from '@nodosum/kernel/internal'
@@ -39,6 +37,35 @@ export type JobQueue =
   | { readonly id: string; readonly implement: unknown }
   | QueuedMethod
   | { readonly application: string; readonly method?: string | undefined }
+
+/** Selects the jobs that match all of its fields. */
+export interface JobSelection extends JobLabels {
+  /** The caller's own id. */
+  readonly id?: string | undefined
+  /** Compared with the time at which a job finished, or else was enqueued. */
+  readonly since?: Date | undefined
+  /** Like `since`, but this time itself is excluded. */
+  readonly until?: Date | undefined
+}
+
+/** The filters and the page of `jobs.list`. */
+export interface JobListOptions<State = JobState | KeptState> extends JobSelection {
+  readonly application?: string | undefined
+  readonly method?: string | undefined
+  /** Default: `waiting`, `delayed`, `running` and `retrying`. */
+  readonly state?: State | undefined
+  /**
+   * Merges all stores and states by the time at which a job finished, or else was enqueued. The unfinished jobs of one
+   * store stay in the reverse order of their insertion.
+   */
+  readonly newestFirst?: boolean | undefined
+  /** Adds each job's `payload`, unless the job finishes during the call. A page ends early after 16 MiB. */
+  readonly withPayloads?: boolean | undefined
+  /** Default: 100; at most 1,000. */
+  readonly limit?: number | undefined
+  /** The `next` of the previous page. */
+  readonly after?: string | undefined
+}
 
 /** Like `JobListOptions`, but also for several states. */
 export interface JobPageOptions<State = JobState | KeptState>

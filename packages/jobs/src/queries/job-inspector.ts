@@ -8,7 +8,6 @@ import {
 } from '@nodosum/kernel'
 import type {
   JobData,
-  JobListOptions,
   JobMethod,
   JobStoreNodes,
   KeptState,
@@ -22,7 +21,7 @@ import { openedValue } from '../records/kept-job.ts'
 import type { FoundJob } from '../waiters/job-waiters.ts'
 import type { WorkerLimit } from '../workers/worker-slots.ts'
 import { type AccessContext, denialOf, isRestricted } from './job-access.ts'
-import type { JobList } from './job-api.ts'
+import type { JobList, JobListOptions } from './job-api.ts'
 import { checkMessageId, type JobAddress } from './job-arguments.ts'
 import { JobLists, type JobListsDependencies } from './job-lists.ts'
 import { ClusterJobs, type ClusterJobsDependencies } from './jobs.ts'

@@ -1,6 +1,6 @@
 import type { JobCounts, JobState, NodeId } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
-import { type JobListOptions, type KeptState, mergeCounts, noJobs } from '@nodosum/kernel/internal'
+import { type KeptState, mergeCounts, noJobs } from '@nodosum/kernel/internal'
 import {
   type CallOptions,
   callChoice,
@@ -10,7 +10,7 @@ import {
 import { integer, ownIdOption } from '@nodosum/messaging/internal'
 import type { ListedJob } from '../records/job-status.ts'
 import { type AskStore, countGroups, countStates, repeatsIn } from './group-counts.ts'
-import type { JobCountOptions, JobList, JobPageOptions, Jobs } from './job-api.ts'
+import type { JobCountOptions, JobList, JobListOptions, JobPageOptions, Jobs } from './job-api.ts'
 import { applicationOption, queueOptions } from './job-arguments.ts'
 import { type Selection, selectionOf, selectionOptions } from './job-scan.ts'
 import { type AskKept, type KeptCount, type KeptCountPage, mergeKept } from './kept-requests.ts'

@@ -8,11 +8,12 @@ import {
   NodosumError,
   type StoredJob,
 } from '@nodosum/kernel'
-import type { JobLabels, JobSelection } from '@nodosum/kernel/internal'
+import type { JobLabels } from '@nodosum/kernel/internal'
 import type { CallOption, CallOptions } from '@nodosum/kernel/options/internal'
 import { ownIdOption } from '@nodosum/messaging/internal'
 import { jobOf, type ListedJob, labelsOf } from '../records/job-status.ts'
 import { authorizeJob } from './job-access.ts'
+import type { JobSelection } from './job-api.ts'
 import { checkMessageId } from './job-arguments.ts'
 import type { QueryContext } from './query-context.ts'
 

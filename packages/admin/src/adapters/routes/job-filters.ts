@@ -1,8 +1,8 @@
 /** The filters that lists, counts and changes of many jobs share. */
 
-import type { JobSelection } from '@nodosum/kernel/internal'
 import { z } from 'zod'
 import type { Scope } from '../../options.ts'
+import type { JobSelection } from '../../ports.ts'
 import { Problem } from '../problem.ts'
 
 export const maxDateMs = 8.64e15

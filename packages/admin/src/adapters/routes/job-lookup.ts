@@ -1,11 +1,10 @@
 /** Finds and lists jobs for the job routes. Each `require` function throws a 404 problem for an unknown job. */
 
-import type { JobListOptions } from '@nodosum/kernel/internal'
 import type { JobPage, JobResult, KeptJob } from '../../core/job.ts'
 import type { AdminService } from '../../driver/admin-service.ts'
 import type { Deadline } from '../../driver/deadline.ts'
 import { payloadRefusals } from '../../driver/job-redaction.ts'
-import type { JobInspector } from '../../ports.ts'
+import type { JobInspector, JobListQuery } from '../../ports.ts'
 import { previewLine } from '../payload-preview.ts'
 import { notFound, Problem } from '../problem.ts'
 import { failedStores } from './job-gaps.ts'
@@ -63,7 +62,7 @@ function unknownJob(service: AdminService, id: string): never {
 /** Reads one page, with own ids and previews. The rows still have to pass `redactJobs`. */
 export async function listJobs(
   lister: Pick<JobInspector, 'list'>,
-  query: JobListOptions,
+  query: JobListQuery,
 ): Promise<JobPage<KeptJob>> {
   const page = await (query.withPayloads
     ? lister.list(query, previewedBytesMax)
