@@ -76,6 +76,7 @@ export function customStore(): StoreSource {
 
 class CustomStore implements MessageStore {
   readonly shared = null
+  readonly transactions = null
   readonly #files: Disk
   #isClosed = false
 

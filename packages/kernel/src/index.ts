@@ -26,6 +26,7 @@ export type {
   StoreSource,
   StoreStats,
   StoreTables,
+  StoreTransactions,
 } from './contracts/message-store.ts'
 export type { SecretSource } from './contracts/secret-source.ts'
 export type { LaneClass } from './contracts/session.ts'
@@ -37,7 +38,6 @@ export type {
   SharedJobs,
   SharedQueues,
   StoredRun,
-  StoreTransactions,
   UniqueKey,
 } from './contracts/shared-jobs.ts'
 export type { DatabaseClient, SqlClient } from './contracts/sql-client.ts'

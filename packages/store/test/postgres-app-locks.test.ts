@@ -79,7 +79,8 @@ const calls: Record<string, Call> = {
   removeSchedule: ({ shared }, client) => shared.removeSchedule('daily', client),
   'a step': ({ shared }, client) => shared.beginStep(record('a~1', 'step 1'), client),
   'an outcome': ({ records }, client) => records.write(record('a~2', 'outcome'), false, client),
-  firstTime: ({ shared }, client) => shared.transactions.firstTime(client, 'mail', 'a~1'),
+  firstTime: async ({ store }, client) =>
+    await store.transactions?.firstTime(client, 'mail', 'a~1'),
   'an idempotency key': ({ store }, client) =>
     store.recordKey(
       { application: 'mail', key: 'k', fingerprint: '' },

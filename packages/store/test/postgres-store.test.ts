@@ -56,7 +56,7 @@ describe('the PostgreSQL store', () => {
   it('deduplicates a message within a transaction', async () => {
     const pool = await emptied()
     const store = await postgresStore(pool).open()
-    const first = async (id: string) => store.shared?.transactions.firstTime(pool, 'shop', id)
+    const first = async (id: string) => store.transactions?.firstTime(pool, 'shop', id)
     expect([await first('a'), await first('a'), await first('b')]).toEqual([true, false, true])
     const concurrent = await Promise.all(Array.from({ length: 20 }, () => first('c')))
     expect(concurrent.filter(Boolean)).toHaveLength(1)

@@ -56,6 +56,7 @@ export class SimulatedDisk implements StoreSource {
 /** One process's handle to its disk. */
 export class SimulatedStore implements MessageStore {
   readonly shared = null
+  readonly transactions = null
   readonly queues: JobQueues
   readonly records: MessageStore['records']
   readonly newest: MessageStore['newest']

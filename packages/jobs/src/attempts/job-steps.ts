@@ -122,8 +122,10 @@ export class JobSteps {
       mayUndo:
         this.learntOfEnd === 'after' || (this.learntOfEnd === 'before' && this.failures.hasAny),
     }
-    const running = withBoundTransaction(this.#shared.transactions, options, (bound) =>
-      this.#runOnce(name, run, bound?.transaction, place),
+    const running = withBoundTransaction(
+      this.#dependencies.store?.transactions ?? null,
+      options,
+      (bound) => this.#runOnce(name, run, bound?.transaction, place),
     )
     this.#running.set(name, running)
     try {

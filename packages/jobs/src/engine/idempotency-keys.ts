@@ -10,7 +10,7 @@ import { quoting, sleep } from '@nodosum/kernel/internal'
 import type { GivenKey, KeyedWork, OnMocked } from '@nodosum/messaging/internal'
 import type { OutboxDependencies } from '../ports.ts'
 import { recordGraceMs } from '../records/job-status.ts'
-import { requireShared } from '../store/require-shared.ts'
+import { requireTransactions } from '../store/require-shared.ts'
 
 const recordRetryMs = 500
 const recordAttemptsMax = 60
@@ -123,7 +123,7 @@ export class IdempotencyKeys {
     onMocked?: OnMocked,
   ): Promise<boolean> {
     const { store, nowMs } = this.#dependencies
-    const { transactions } = requireShared(store, 'context.firstTime(transaction)')
+    const transactions = requireTransactions(store, 'context.firstTime(transaction)')
     const times = { nowMs: nowMs(), sinceMs: 0 }
     const row = this.#rowOf(handled)
     const known = await store.recordKey(row, times, transaction as SqlClient)

@@ -23,7 +23,7 @@ import { type JobWriter, type NewJob, storeJobs } from '../enqueue/store-jobs.ts
 import type { DeadLetterSummary, Envelope, OutboxDependencies } from '../ports.ts'
 import type { StoredSnapshot } from '../stats/snapshot.ts'
 import { StoreCounter } from '../stats/store-counter.ts'
-import { requireShared } from '../store/require-shared.ts'
+import { requireTransactions } from '../store/require-shared.ts'
 import type { Claim } from './claim-queue.ts'
 import { Cleaner } from './cleaner.ts'
 import { Completer } from './completer.ts'
@@ -194,10 +194,8 @@ export class Outbox<
 
   /** @internal */
   store(jobs: readonly NewJob<Call>[], transaction?: DatabaseClient): Promise<Enqueued[]> {
-    return withBoundTransaction(
-      this.writer.store.shared?.transactions ?? null,
-      { transaction },
-      (bound) => storeJobs(this.writer, jobs, bound),
+    return withBoundTransaction(this.writer.store.transactions, { transaction }, (bound) =>
+      storeJobs(this.writer, jobs, bound),
     )
   }
 
@@ -347,7 +345,7 @@ export class Outbox<
     onMocked?: OnMocked,
   ): Promise<boolean> {
     const { store } = this.#dependencies
-    const { transactions } = requireShared(store, 'context.firstTime(transaction)')
+    const transactions = requireTransactions(store, 'context.firstTime(transaction)')
     const isFirst = await transactions.firstTime(transaction as SqlClient, application, id)
     if (isFirst) onMocked?.(() => transactions.undoMockedRecord(application, { id }))
     return isFirst

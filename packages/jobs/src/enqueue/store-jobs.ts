@@ -12,7 +12,7 @@ import type { Envelope } from '../ports.ts'
 import { groupLimitOf } from '../records/group-limit.ts'
 import { messageIdWith, uniqueKeyIn, uniqueKeyOf } from '../records/job-ids.ts'
 import { recordGraceMs } from '../records/job-status.ts'
-import { requireShared } from '../store/require-shared.ts'
+import { requireShared, requireTransactions } from '../store/require-shared.ts'
 
 /** A job whose payload is encoded. */
 export interface NewJob<Call extends Envelope = Envelope> {
@@ -76,7 +76,7 @@ export async function storeJobs<Call extends Envelope>(
   { transaction, write }: WriteTerms,
 ): Promise<Enqueued[]> {
   const { store, expect } = writer
-  if (transaction !== undefined) requireShared(store, 'the option transaction')
+  if (transaction !== undefined) requireTransactions(store, 'the option transaction')
   for (const job of jobs) checkJob(store, job)
   const nowMs = writer.nowMs()
   const built = jobs.map((job) => rowOf(writer, job, nowMs))

@@ -70,7 +70,7 @@ export class NodeStore {
   }
 
   get binder(): StoreTransactions | null {
-    return this.store?.shared?.transactions ?? null
+    return this.store?.transactions ?? null
   }
 
   /** Null unless the outbox is open, and takes new jobs. */

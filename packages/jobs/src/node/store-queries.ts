@@ -5,7 +5,7 @@ import type { QueryContext } from '../queries/query-context.ts'
 import { answerQuery, frameOf, isChange, type JobQuery } from '../queries/query-table.ts'
 import { resultBytesMaxOf } from '../records/job-results.ts'
 import type { CountingNode, StoreCount } from '../stats/store-counter.ts'
-import { requireShared } from '../store/require-shared.ts'
+import { requireTransactions } from '../store/require-shared.ts'
 import { storeMembers } from '../workers/job-channel.ts'
 import type { NodeStore } from './node-store.ts'
 import type { JobHost } from './ports.ts'
@@ -48,7 +48,7 @@ export class StoreQueries {
     const arrival = isChange(query) && 'id' in query && this.#stored().arrivalOf(query.id)
     if (arrival) await arrival
     const { store, outbox } = this.#stored()
-    if (transaction !== undefined) requireShared(store, 'node.jobs with a transaction')
+    if (transaction !== undefined) requireTransactions(store, 'node.jobs with a transaction')
     const context = this.contextOf(caller)
     if (context === null) return null
     const answer = await answerQuery(query, { ...context, transaction })

@@ -1,4 +1,4 @@
-import type { MessageStore, SharedJobs } from '@nodosum/kernel'
+import type { MessageStore, SharedJobs, StoreTransactions } from '@nodosum/kernel'
 import { invalid } from '../job-errors.ts'
 
 /**
@@ -7,7 +7,17 @@ import { invalid } from '../job-errors.ts'
  */
 export function requireShared(store: MessageStore | null | undefined, call: string): SharedJobs {
   if (store?.shared) return store.shared
-  throw invalid(
+  throw noSharedStoreError(call)
+}
+
+/** Like `requireShared`. The local stores of a test cluster may mock transactions. */
+export function requireTransactions(store: MessageStore | null, call: string): StoreTransactions {
+  if (store?.transactions) return store.transactions
+  throw noSharedStoreError(call)
+}
+
+function noSharedStoreError(call: string): Error {
+  return invalid(
     `${call} requires a store that all nodes share: createNode({ store: postgresStore(pool) }), or in tests createTestCluster({ sharedStore: true })`,
   )
 }

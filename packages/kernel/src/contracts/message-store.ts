@@ -164,6 +164,26 @@ export interface StoreTables {
   add(kind: string, table: { readonly size: number; readonly max: number }): void
 }
 
+/** How a store takes part in the caller's transactions. */
+export interface StoreTransactions {
+  /**
+   * Runs `call` synchronously, with a client to pass to the other methods in place of the caller's. They refuse it once
+   * the transaction that is open now has ended. A client that is already bound stays as it is.
+   * `call` returns a promise. For a pool or a client outside a transaction, the result rejects with `CONFIG_INVALID`.
+   */
+  bindTransaction<Result>(client: DatabaseClient, call: (bound: DatabaseClient) => Result): Result
+  /** Marks a message as handled, for deduplication. Resolves with false if it was already marked. */
+  firstTime(transaction: SqlClient, application: string, id: string): Promise<boolean>
+  /**
+   * Called for a record of `firstTime` or `recordKey` whose handler has failed. A store whose transactions are mocks
+   * deletes it. Any other leaves that to the caller's rollback.
+   */
+  undoMockedRecord(
+    application: string,
+    record: { readonly id: string } | { readonly key: string },
+  ): Promise<void>
+}
+
 /** The terms of a claim. */
 export interface ClaimTerms {
   readonly nowMs: number
@@ -185,6 +205,8 @@ export interface MessageStore {
   readonly figures: StoreStats
   /** Null in a local store. */
   readonly shared: SharedJobs | null
+  /** Every shared store has this. Null in a local store, unless it mocks them for tests. */
+  readonly transactions: StoreTransactions | null
   readonly queues: JobQueues
   readonly records: JobRecords
   readonly newest: NewestRows
@@ -219,7 +241,7 @@ export interface MessageStore {
   /**
    * Inserts a message and resolves with its position.
    *
-   * @param transaction the caller's transaction. Only a shared store gets one
+   * @param transaction the caller's transaction. Only a store with `transactions` gets one
    * @throws `STORE_FULL`, `LIMIT_PENDING`
    */
   append(message: MessageToStore, transaction?: SqlClient): Promise<number>

@@ -3,7 +3,7 @@
 import type { HealthProblem } from './health.ts'
 import type { JobCounts, QueueName } from './job-queues.ts'
 import type { JobRecord } from './job-records.ts'
-import type { DatabaseClient, SqlClient } from './sql-client.ts'
+import type { DatabaseClient } from './sql-client.ts'
 import type { DeadLetter, MessageToStore, StoredJob } from './stored-messages.ts'
 
 /** What a store has of one job at one moment. */
@@ -99,26 +99,6 @@ export interface SharedQueues {
   checkVacuum(nowMs: number): Promise<HealthProblem | null>
 }
 
-/** How a shared store takes part in the caller's transactions. */
-export interface StoreTransactions {
-  /**
-   * Runs `call` synchronously, with a client to pass to the other methods in place of the caller's. They refuse it once
-   * the transaction that is open now has ended. A client that is already bound stays as it is.
-   * `call` returns a promise. For a pool or a client outside a transaction, the result rejects with `CONFIG_INVALID`.
-   */
-  bindTransaction<Result>(client: DatabaseClient, call: (bound: DatabaseClient) => Result): Result
-  /** Marks a message as handled, for deduplication. Resolves with false if it was already marked. */
-  firstTime(transaction: SqlClient, application: string, id: string): Promise<boolean>
-  /**
-   * Called for a record of `firstTime` or `recordKey` whose handler has failed. A store whose transactions are mocks
-   * deletes it. Any other leaves that to the caller's rollback.
-   */
-  undoMockedRecord(
-    application: string,
-    record: { readonly id: string } | { readonly key: string },
-  ): Promise<void>
-}
-
 /** All that needs one store for the whole cluster. */
 export interface SharedJobs {
   /** The same for all nodes that share the store. */
@@ -126,7 +106,6 @@ export interface SharedJobs {
   /** How long a claim excludes other nodes unless it is renewed. */
   readonly leaseMs: number
   readonly queues: SharedQueues
-  readonly transactions: StoreTransactions
   /** Inserts a job unless its key has an unfinished one. Resolves with the message id of the job that stays. */
   appendUnique(
     message: MessageToStore,

@@ -5,7 +5,7 @@ import { copyOf } from './copied-options.ts'
 export interface OutboxPort {
   /** False on a node without `dataDirectory` or `store`. */
   readonly hasStore: boolean
-  /** Null until a shared store is open. */
+  /** Null until a store with transactions is open. */
   readonly binder: TransactionBinder | null
   /** Opens the store. @throws `CONFIG_INVALID` if no store is configured */
   open(): Promise<unknown>

@@ -49,7 +49,7 @@ export interface TestClusterOptions {
   /**
    * Gives all nodes one store in memory, as PostgreSQL would, instead of one each. Default: true if a list of
    * `applications` implements a `job()`, or a node has `subscribers`. Set it if you add jobs only with `node.implement`,
-   * or use transactions or ordering keys without jobs.
+   * or use ordering keys without jobs.
    */
   readonly sharedStore?: boolean | undefined
   /** Seed for all randomness. Default: 1. */

@@ -10,12 +10,15 @@ const leaseMs = { virtual: 30_000, real: 3_000 }
 export class TestStores {
   readonly #own = new Map<string, StoreSource>()
   readonly #shared: ReturnType<typeof sharedMemoryStore>
+  readonly #mocksTransactions: boolean
   #isShared: boolean | undefined
   #hasJobs = false
 
   constructor({ sharedStore, time }: TestClusterConfig) {
     this.#shared = sharedMemoryStore(leaseMs[time])
     this.#isShared = sharedStore
+    // `false` stands for `dataDirectory`, which rejects transactions in production too.
+    this.#mocksTransactions = sharedStore !== false
   }
 
   sourceOf(
@@ -28,7 +31,7 @@ export class TestStores {
     // The options are not validated yet.
     for (const one of Array.isArray(applications) ? applications : [])
       for (const method of one?.methods?.values() ?? []) this.#hasJobs ||= 'isJob' in method
-    const own = this.#own.get(id) ?? memoryStore()
+    const own = this.#own.get(id) ?? memoryStore({ mocksTransactions: this.#mocksTransactions })
     this.#own.set(id, own)
     return {
       // A shared store keeps the budget of `clusterRate` in its registers.

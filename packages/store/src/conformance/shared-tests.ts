@@ -1,4 +1,10 @@
-import type { MessageStore, SharedJobs, SqlClient, StoredJob } from '@nodosum/kernel'
+import type {
+  MessageStore,
+  SharedJobs,
+  SqlClient,
+  StoredJob,
+  StoreTransactions,
+} from '@nodosum/kernel'
 import {
   expectEqual,
   type StoreConformanceTest,
@@ -190,7 +196,8 @@ export const sharedTests: readonly StoreConformanceTest[] = [
     expectEqual('removed', [await shared.removeSchedule(key), await tickOf()], [true, undefined])
   }),
 
-  sharedTest("writes in the caller's transaction", async (store, { transactions }, harness) => {
+  sharedTest("writes in the caller's transaction", async (store, _shared, harness) => {
+    const transactions = store.transactions as StoreTransactions
     if (harness.inTransaction === undefined) throw new Error('the harness needs inTransaction')
     const seen: boolean[] = []
     for (const id of ['a', 'b'])

@@ -66,7 +66,6 @@ export function encryptedSharedJobs(shared: SharedJobs, cipher: Cipher): SharedJ
     id: shared.id,
     leaseMs: shared.leaseMs,
     queues: shared.queues,
-    transactions: shared.transactions,
     appendUnique: async (job, ...terms) => {
       // An await would cost a call in a transaction one more statement.
       const ready = cipher.sealJob(job)

@@ -91,6 +91,7 @@ export function encryptedStore(
 
 class EncryptedStore implements MessageStore {
   readonly shared: SharedJobs | null
+  readonly transactions: MessageStore['transactions']
   readonly queues: JobQueues
   readonly records: JobRecords
   readonly newest: NewestRows
@@ -123,6 +124,7 @@ class EncryptedStore implements MessageStore {
       },
       openJob: (job) => this.#decryptJob(job),
     }
+    this.transactions = store.transactions
     this.queues = store.queues
     this.records = encryptedRecords(store.records, cipher)
     this.shared = store.shared && encryptedSharedJobs(store.shared, cipher)

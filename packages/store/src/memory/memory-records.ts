@@ -91,7 +91,7 @@ function memoryKeptLists(records: () => Map<string, JobRecord>): KeptLists {
 export function memorySharedJobs(
   tables: () => MemoryTables,
   append: (message: MessageToStore, position?: number) => void,
-): Omit<SharedJobs, 'id' | 'leaseMs' | 'queues' | 'transactions'> {
+): Omit<SharedJobs, 'id' | 'leaseMs' | 'queues'> {
   const pending = (wanted: string): Row[] =>
     [...tables().messages.values()].filter(
       ({ id, death }) =>

@@ -5,9 +5,9 @@ import {
   type MessageToStore,
   NodosumError,
   type Settlement,
-  type SharedJobs,
   type StoredMessage,
   type StoreSource,
+  type StoreTransactions,
 } from '@nodosum/kernel'
 import { maxDateMs } from '../job-state.ts'
 import { delayOf, noHandoffError, unrouted } from '../message-rows.ts'
@@ -20,12 +20,17 @@ import {
   sharedPoll,
 } from './memory-records.ts'
 
+interface MemoryStoreOptions {
+  /** Accepts transactions as `sharedMemoryStore` does. Default: false. */
+  readonly mocksTransactions?: boolean | undefined
+}
+
 /**
  * A local store in memory. Its data survives closing and
  * reopening, so a test can simulate restarts.
  */
-export function memoryStore(): StoreSource {
-  const open = memoryDatabase(null)
+export function memoryStore({ mocksTransactions = false }: MemoryStoreOptions = {}): StoreSource {
+  const open = memoryDatabase(null, mocksTransactions)
   return { open: async () => open(() => false) }
 }
 
@@ -37,11 +42,14 @@ export function memoryStore(): StoreSource {
  * @returns a function that returns one node's source, whose calls fail once `isKilled` returns true
  */
 export function sharedMemoryStore(leaseMs: number): (isKilled: () => boolean) => StoreSource {
-  const open = memoryDatabase(leaseMs)
+  const open = memoryDatabase(leaseMs, true)
   return (isKilled) => ({ open: async () => open(isKilled) })
 }
 
-function memoryDatabase(leaseMs: number | null): (isKilled: () => boolean) => MessageStore {
+function memoryDatabase(
+  leaseMs: number | null,
+  mocksTransactions: boolean,
+): (isKilled: () => boolean) => MessageStore {
   const isShared = leaseMs !== null
   const messages = new Map<number, Row>()
   const all: MemoryTables = {
@@ -102,7 +110,7 @@ function memoryDatabase(leaseMs: number | null): (isKilled: () => boolean) => Me
     const drawTurn = (): number => ++last
     const queues = memoryQueues(messages, check, drawTurn, () => tables().records.values())
     const sharedQueues = new MemorySharedQueues(tables)
-    const transactions: SharedJobs['transactions'] = {
+    const transactions: StoreTransactions = {
       bindTransaction: (client, call) => call(client),
       firstTime: async (_transaction, application, id) => {
         check()
@@ -122,7 +130,7 @@ function memoryDatabase(leaseMs: number | null): (isKilled: () => boolean) => Me
           id: '00000000',
           leaseMs,
           queues: sharedQueues,
-          transactions,
+
           ...memorySharedJobs(tables, append),
         }
       : null
@@ -147,6 +155,7 @@ function memoryDatabase(leaseMs: number | null): (isKilled: () => boolean) => Me
 
     return {
       shared,
+      transactions: mocksTransactions ? transactions : null,
       queues: shared ? { ...queues, poll: sharedPoll(queues, tables, shared) } : queues,
       records: memoryRecords(tables),
       newest: {

@@ -47,7 +47,7 @@ interface Lookup {
   readonly nowMs: number
 }
 
-interface SharedJobsDependencies extends Pick<SharedJobs, 'id' | 'leaseMs' | 'transactions'> {
+interface SharedJobsDependencies extends Pick<SharedJobs, 'id' | 'leaseMs'> {
   readonly connection: PostgresConnection
   readonly sql: JobSql
   readonly cluster: string
@@ -64,7 +64,6 @@ export class PostgresSharedJobs implements SharedJobs {
   readonly id: string
   readonly leaseMs: number
   readonly queues: PostgresQueues
-  readonly transactions: SharedJobs['transactions']
   readonly #store: SharedJobsDependencies
   readonly #lookups = new WriteBatcher((all: readonly Lookup[]) => this.#find(all))
   readonly #snapshots = new WriteBatcher((all: readonly Lookup[]) => this.#snapshot(all))
@@ -81,7 +80,6 @@ export class PostgresSharedJobs implements SharedJobs {
     this.id = store.id
     this.leaseMs = store.leaseMs
     this.queues = store.queues
-    this.transactions = store.transactions
     this.#store = store
     const { timeoutMs } = store.connection
     this.#begins = new LockAwareBatcher((steps) => this.#beginSteps(steps), timeoutMs)

@@ -71,6 +71,7 @@ export class PostgresStore implements MessageStore, StoreTransactions {
   readonly newest: NewestRows
   readonly records: PostgresRecords
   readonly shared: PostgresSharedJobs
+  readonly transactions: StoreTransactions = this
   readonly #connection: PostgresConnection
   readonly #settings: StoreSettings
   readonly #sql: StoreSql
@@ -129,7 +130,6 @@ export class PostgresStore implements MessageStore, StoreTransactions {
     this.shared = new PostgresSharedJobs({
       id: settings.sharedId,
       leaseMs: jobLeaseMs,
-      transactions: this,
       connection,
       cluster,
       queues,

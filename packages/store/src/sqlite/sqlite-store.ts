@@ -94,6 +94,7 @@ export class SqliteStore implements MessageStore {
     (statement, values) => this.#run(statement, values) as Promise<Rows>,
   )
   readonly shared = null
+  readonly transactions = null
   readonly records: JobRecords
   readonly #queues: SqliteQueues
   readonly #woken: SqliteWakeUps
