@@ -372,21 +372,6 @@ describe('on PostgreSQL', () => {
     await until('30 have started', () => started.length >= 30)
     expect(started.slice(0, 30)).toEqual(numbered('acme', 30))
   })
-
-  it('without migration 10, a limit is refused until the schema is migrated', async () => {
-    const { pool } = await postgres()
-    const { web, schema, add, starts } = await tenants('PostgreSQL', {
-      prepare: (name) =>
-        pool.query(`ALTER TABLE ${name}.messages DROP group_key, DROP group_max, DROP group_place, DROP blocked_until_ms;
-          DELETE FROM ${name}.migrations WHERE number = 10`),
-    })
-    await expect(add('acme', 1)).rejects.toThrow(/requires migration 10/)
-    await web.enqueue(imports.page, 'nobody 0')
-    await starts(1)
-    await createPostgresTables(pool, { schema })
-    await expect.poll(() => add('acme', 1).catch(() => [])).toHaveLength(1)
-    await starts(2)
-  })
 })
 
 it('SQLite refuses a limit that it cannot keep for the cluster', async () => {

@@ -84,6 +84,17 @@ describe('a store at bytesMax', () => {
     await store.close()
   })
 
+  it('leaves expired keys to new ones while it is under half full', async () => {
+    const store = await openSqliteStore(join(scratch(), 'messages.db'), { bytesMax })
+    await store.recordKey(
+      { application: 'shop', key: 'a', fingerprint: 'tea' },
+      { nowMs, sinceMs: 0 },
+    )
+    await store.forgetKeys(nowMs)
+    expect(await store.fingerprintOf('shop', 'a', 0)).toBe('tea')
+    await store.close()
+  })
+
   it('records idempotency keys up to a limit, and accepts messages once the keys are deleted', async () => {
     const store = await openSqliteStore(join(scratch(), 'messages.db'), { bytesMax })
     const record = (index: number): Promise<string | null> =>
