@@ -796,6 +796,7 @@ requirements:
     tests:
       - packages/store/test/encrypted-store.test.ts
       - tests/jobs/encrypted-messages.test.ts
+      - tests/jobs/cluster-record.test.ts
   - id: 4.3.3
     requirement: "secret providers: file, environment, exec, Vault; interface for KMS"
     status: done
