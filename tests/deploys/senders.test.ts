@@ -90,6 +90,19 @@ describe('a client', () => {
     await cluster.until('all are handled', () => done.length === 2_500)
   })
 
+  it('finds the replacement of a draining member before its next reading of the list', async () => {
+    const { cluster, add, stop, done } = await shop({ nodes: ['worker-1'] })
+    const script = await add('script')
+    await cluster.run(script.request(work.ask, { n: 0, ms: 0 }))
+    await add('worker-2')
+    expect(script.members()).toHaveLength(1)
+    const stopped = stop('worker-1')
+    await cluster.advance(10)
+    await cluster.run(script.send(work.note, { n: 1, ms: 0 }, { confirm: 'handled' }))
+    await cluster.run(stopped)
+    expect(done.map(({ by }) => by)).toEqual(['worker-1', 'worker-2'])
+  })
+
   it('finds a new member in time if the hosts of all known ones have vanished', async () => {
     const { cluster, add, stop } = await shop({ nodes: ['worker-1', 'worker-2'] })
     const script = await add('script')

@@ -1,4 +1,4 @@
-import { isNodosumError, NodosumError } from '@nodosum/kernel'
+import { type ApplicationId, isNodosumError, type NodeId, NodosumError } from '@nodosum/kernel'
 import { limitReached } from '../base/failure.ts'
 import { messagingLimit } from '../base/limit.ts'
 import type { NodeContext } from '../base/node-context.ts'
@@ -28,6 +28,15 @@ export class FreshView {
   /** Whether the client has no list because a member is slow to respond, rather than absent. */
   get #isLate(): boolean {
     return this.#node.directory.client?.problem?.details.isPeerSlow === true
+  }
+
+  /** Call this when a member announces a drain on its session. Its replacement may be newer than a client's list. */
+  memberDraining(peer: NodeId): void {
+    const { directory } = this.#node
+    if (directory.client === undefined) return
+    const member = directory.processes?.().find(({ nodeId }) => nodeId === peer)
+    if (member?.applications?.some((id) => directory.candidates(id as ApplicationId).length === 0))
+      void directory.client.refresh?.()
   }
 
   /**

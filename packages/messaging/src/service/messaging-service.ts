@@ -204,7 +204,7 @@ export class MessagingService {
 
   #connectLinks(): void {
     const { isControl } = this.jobsHost
-    const { logger } = this.#environment
+    const { logger, drain, view } = this.#environment
     this.#links.connect({
       handlersOf: (id) => this.#applications.handlersForPeer(id),
       bridge: this.#jobs.receiver,
@@ -224,6 +224,7 @@ export class MessagingService {
       },
       peerDraining: (peer, isDraining) => {
         if (this.shutdown.isClosing) return
+        if (drain.stageOf(peer) === 'finishing') view.memberDraining(peer)
         if (isDraining) this.memberDraining(peer)
         else this.memberAppeared(peer)
       },
