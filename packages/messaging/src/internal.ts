@@ -8,6 +8,7 @@ export { declaredPaths } from './base/declared-path.ts'
 export { stackLengthMax } from './base/error-stack.ts'
 export {
   errorOf,
+  invalid,
   isServerDenial,
   jobFailure,
   keyMovedFailure,

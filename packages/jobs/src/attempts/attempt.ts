@@ -24,6 +24,7 @@ import {
 import { attemptAbortReason, inRootContext } from '@nodosum/kernel/node/internal'
 import { described } from '@nodosum/kernel/options/internal'
 import { type JobMethod, RetryAfterError, type Session } from '@nodosum/messaging'
+import { invalid } from '@nodosum/messaging/internal'
 import {
   done,
   type Ending,
@@ -32,7 +33,6 @@ import {
   interruptionOf,
   isMove,
 } from '../engine/ending.ts'
-import { invalid } from '../job-errors.ts'
 import { type AbortCause, abortCauseError, timeoutMessage } from './abort-causes.ts'
 import { AttemptOutputs, type OutputDependencies } from './attempt-outputs.ts'
 import { DrainNotice } from './drain-notice.ts'

@@ -14,8 +14,12 @@ import type { PayloadCodec } from '@nodosum/kernel/codec'
 import { hashText, keepMarks, quoting, sleep } from '@nodosum/kernel/internal'
 import { checkCallOptions, checkFunction, described } from '@nodosum/kernel/options/internal'
 import { PermanentError } from '@nodosum/messaging'
-import { ownIdOption, transactionOptions, withBoundTransaction } from '@nodosum/messaging/internal'
-import { invalid } from '../job-errors.ts'
+import {
+  invalid,
+  ownIdOption,
+  transactionOptions,
+  withBoundTransaction,
+} from '@nodosum/messaging/internal'
 import { recordGraceMs } from '../records/job-status.ts'
 import { decodeValue, encodeValue, unstorable } from '../records/job-values.ts'
 import { decodeErrors, describeError, encodeErrors, restoreError } from '../records/step-error.ts'

@@ -7,7 +7,7 @@ import {
   checkCallOptions,
   described,
 } from '@nodosum/kernel/options/internal'
-import { invalid } from '../job-errors.ts'
+import { invalid } from '@nodosum/messaging/internal'
 import type { DeadLetterFormat, DeadLetterSummary, OutboxDependencies } from '../ports.ts'
 import { reviveLetters } from '../records/revive-letters.ts'
 import { undoneReason, undoneRemedy, withoutUndone } from '../records/undone-job.ts'

@@ -18,12 +18,12 @@ import {
   checkMethod,
   copiedOptions,
   type Environment,
+  invalid,
   isEvent,
   type Subscribers,
   type TransactionBinder,
   withBoundTransaction,
 } from '@nodosum/messaging/internal'
-import { invalid } from '../job-errors.ts'
 import type { StoredCall } from '../records/stored-call.ts'
 import { enqueueMany, enqueueManyCall } from './enqueue-many.ts'
 import {

@@ -9,10 +9,10 @@ import type {
 import {
   checkMethod,
   copiedOptions,
+  invalid,
   type TransactionBinder,
   withBoundTransaction,
 } from '@nodosum/messaging/internal'
-import { invalid } from '../job-errors.ts'
 import { checkedOptions } from './new-job.ts'
 
 export const enqueueManyCall = 'enqueueMany(method, payloads, options)'

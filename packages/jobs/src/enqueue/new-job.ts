@@ -19,6 +19,7 @@ import {
   copiedOptions,
   copiedTarget,
   copyOf,
+  invalid,
   isJob,
   jobOptions,
   ownIdOption,
@@ -26,7 +27,6 @@ import {
   typedSendOptions,
   withAttempts,
 } from '@nodosum/messaging/internal'
-import { invalid } from '../job-errors.ts'
 import type { OutboxOptions } from '../options.ts'
 import type { JobFeatures, StoredCall } from '../records/stored-call.ts'
 import type { NewJob } from './store-jobs.ts'

@@ -17,6 +17,7 @@ import {
 import { systemRandom, systemScheduler } from '@nodosum/kernel/node'
 import { type EnqueueCalls, messagingOptions, type SubscribingContract } from '@nodosum/messaging'
 import {
+  invalid,
   isRule,
   Subscribers,
   type TransactionBinder,
@@ -24,7 +25,6 @@ import {
 } from '@nodosum/messaging/internal'
 import { enqueueCalls, type Producer } from '../enqueue/enqueue-calls.ts'
 import { type JobWriter, storeJobs } from '../enqueue/store-jobs.ts'
-import { invalid } from '../job-errors.ts'
 import type { JobLookups, JobOverview } from '../queries/job-api.ts'
 import { JobLists } from '../queries/job-lists.ts'
 import { jobLookups } from '../queries/job-lookups.ts'

@@ -9,12 +9,7 @@ import type {
 import type { RunningJobs } from '../attempts/running-jobs.ts'
 import type { HandlesRequest } from '../attempts/unusable-jobs.ts'
 import type { WorkerDrain } from '../attempts/worker-drain.ts'
-import {
-  type AccessContext,
-  authorizeChange,
-  authorizeJob,
-  denialOf,
-} from '../queries/job-access.ts'
+import { authorizeChange, authorizeJob, type Caller, denialOf } from '../queries/job-access.ts'
 import { isVerb, type QueryFrame } from '../queries/query-table.ts'
 import type { ControlRequest } from '../queries/queue-control.ts'
 import type { ResultRequest } from '../waiters/job-reporter.ts'
@@ -57,7 +52,6 @@ type Request =
    */
   | { readonly kind: 'settled'; readonly id: string }
 
-type Caller = AccessContext['caller']
 type Sender = { readonly from: string; readonly identity: string | null }
 
 interface JobControlDependencies extends JobHost {

@@ -1,7 +1,7 @@
 import type { NodeId } from '@nodosum/kernel'
 import type { TableSizes } from '@nodosum/kernel/internal'
 import type { JobEvent } from '../ports.ts'
-import { type AccessContext, authorizeJob, denialOf } from '../queries/job-access.ts'
+import { authorizeJob, type Caller, denialOf } from '../queries/job-access.ts'
 import { isLargeResult } from '../records/job-results.ts'
 import type { ResultRequest } from '../waiters/job-reporter.ts'
 import { JobWaiters } from '../waiters/job-waiters.ts'
@@ -12,7 +12,6 @@ import type { NodeStore } from './node-store.ts'
 import type { JobHost } from './ports.ts'
 
 type EventsHost = Pick<JobHost, 'self' | 'directory' | 'scheduler' | 'channel' | 'access'>
-type Caller = AccessContext['caller']
 
 /** Carries progress and results over the mesh, under the access rules, to the nodes that await them. */
 export class JobEvents {

@@ -14,7 +14,7 @@ import { RunningJobs } from '../attempts/running-jobs.ts'
 import { UnusableJobs } from '../attempts/unusable-jobs.ts'
 import { WorkerDrain } from '../attempts/worker-drain.ts'
 import { DeadLetters } from '../engine/dead-letters.ts'
-import { type AccessContext, authorizeJob, denialOf, isRestricted } from '../queries/job-access.ts'
+import { authorizeJob, type Caller, denialOf, isRestricted } from '../queries/job-access.ts'
 import type { Jobs } from '../queries/job-api.ts'
 import { JobInspector } from '../queries/job-inspector.ts'
 import { nodeJobs } from '../queries/node-api.ts'
@@ -35,8 +35,6 @@ import { NodeWorkers } from './node-workers.ts'
 import type { JobHost } from './ports.ts'
 import { StoreQueries } from './store-queries.ts'
 import { parseStoredCall } from './stored-json.ts'
-
-type Caller = AccessContext['caller']
 
 /** The jobs of one node: its store, its worker, and the queries for the jobs of its cluster. */
 export class NodeJobs {

@@ -4,6 +4,7 @@ import type { Enqueued, EventDefinition, MessageMethod } from '@nodosum/messagin
 import {
   captureOutgoing,
   type DurableMessage,
+  invalid,
   isRule,
   type Subscribers,
   type TransactionBinder,
@@ -12,7 +13,6 @@ import {
 } from '@nodosum/messaging/internal'
 import type { Producer } from '../enqueue/enqueue-calls.ts'
 import { type CallJob, type JobSubject, newJob } from '../enqueue/new-job.ts'
-import { invalid } from '../job-errors.ts'
 import { authorizeSend } from '../queries/job-access.ts'
 import { orderingKeyOf } from '../records/job-ids.ts'
 import type { CallOutbox, NodeStore } from './node-store.ts'

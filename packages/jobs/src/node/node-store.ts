@@ -11,6 +11,7 @@ import {
 import { acceptStore, errorFields, healthCheck, type TableSizes } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node/internal'
 import {
+  invalid,
   type KeyedWork,
   keyReused,
   type ScopedKey,
@@ -21,7 +22,6 @@ import { DeadLetters } from '../engine/dead-letters.ts'
 import { Handoff, type HandoffChannel } from '../engine/handoff.ts'
 import { Outbox } from '../engine/outbox.ts'
 import { Pauses } from '../engine/pauses.ts'
-import { invalid } from '../job-errors.ts'
 import type { OutboxDependencies } from '../ports.ts'
 import type { AccessRules } from '../queries/ports.ts'
 import type { StoredCall } from '../records/stored-call.ts'

@@ -1,6 +1,6 @@
 import type { DatabaseClient, NodeId } from '@nodosum/kernel'
 import { neverExpiresInMs } from '@nodosum/kernel/internal'
-import { type AccessContext, isDeniedAdmin } from '../queries/job-access.ts'
+import { type AccessContext, type Caller, isDeniedAdmin } from '../queries/job-access.ts'
 import type { QueryContext } from '../queries/query-context.ts'
 import { answerQuery, frameOf, isChange, type JobQuery } from '../queries/query-table.ts'
 import { resultBytesMaxOf } from '../records/job-results.ts'
@@ -13,8 +13,6 @@ import { parseStoredCall } from './stored-json.ts'
 
 /** A holder that is slower than this counts as one that cannot be asked. */
 const holderTimeoutMs = 1_000
-
-type Caller = AccessContext['caller']
 
 /** Answers the calls of `node.jobs`, of any node, from this node's store. */
 export class StoreQueries {

@@ -3,12 +3,14 @@ import { type Audit, type NodeId, NodosumError } from '@nodosum/kernel'
 import type { AuditAction, ControlAccess, Job } from '@nodosum/kernel/internal'
 import type { AccessDecision, AccessRules } from './ports.ts'
 
+export type Caller = { readonly from: NodeId; readonly identity: string | null }
+
 export interface AccessContext {
   readonly self: NodeId
   readonly access: AccessRules | null
   readonly audit: Audit
   readonly control: ControlAccess | undefined
-  readonly caller: { readonly from: NodeId; readonly identity: string | null }
+  readonly caller: Caller
 }
 
 /** The two steps that come before a change of jobs. */

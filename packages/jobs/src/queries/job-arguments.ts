@@ -7,8 +7,7 @@ import {
   checkCallOptions,
   described,
 } from '@nodosum/kernel/options/internal'
-import { ownIdOption } from '@nodosum/messaging/internal'
-import { invalid } from '../job-errors.ts'
+import { invalid, ownIdOption } from '@nodosum/messaging/internal'
 import type { JobQueue, QueuedMethod } from './job-api.ts'
 
 /** With a method, `id` may be the caller's own id, and jobs of other methods do not match. */

@@ -10,12 +10,12 @@ import {
 } from '@nodosum/kernel/options/internal'
 import type { Schema } from '@nodosum/messaging'
 import {
+  invalid,
   transactionOptions,
   unwrap,
   validate,
   withBoundTransaction,
 } from '@nodosum/messaging/internal'
-import { invalid } from '../job-errors.ts'
 import { decodeResult } from '../records/job-results.ts'
 import type { JobStatus } from '../records/job-status.ts'
 import { decodeValue } from '../records/job-values.ts'

@@ -1,5 +1,5 @@
 /** Moves the jobs that a handler awaits ahead of that handler's own job. */
-import { invalid } from '../job-errors.ts'
+import { invalid } from '@nodosum/messaging/internal'
 import type { JobAddress } from './job-arguments.ts'
 import type { QueryContext } from './query-context.ts'
 

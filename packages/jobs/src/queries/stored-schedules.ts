@@ -12,13 +12,13 @@ import type { MessageMethod } from '@nodosum/messaging'
 import {
   checkJobOptions,
   integer,
+  invalid,
   ownIdOption,
   transactionOptions,
 } from '@nodosum/messaging/internal'
 import type { Producer } from '../enqueue/enqueue-calls.ts'
 import { jobOfSchedule, jobOfTick } from '../enqueue/job-template.ts'
 import { type JobRow, storeJobs } from '../enqueue/store-jobs.ts'
-import { invalid } from '../job-errors.ts'
 import type { EncodedStatus } from '../records/job-status.ts'
 import { decodeValue, encodeValue } from '../records/job-values.ts'
 import type { StoredCall } from '../records/stored-call.ts'

@@ -9,8 +9,7 @@ import {
   wallTimeOf,
 } from '@nodosum/kernel/internal'
 import { checkFunction, described } from '@nodosum/kernel/options/internal'
-import { failingHandlerTitle } from '@nodosum/messaging/internal'
-import { invalid } from '../job-errors.ts'
+import { failingHandlerTitle, invalid } from '@nodosum/messaging/internal'
 import { failingJobsTitle } from '../problem-titles.ts'
 import {
   parseDefinition,

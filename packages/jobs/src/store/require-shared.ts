@@ -1,5 +1,5 @@
 import type { MessageStore, SharedJobs, StoreTransactions } from '@nodosum/kernel'
-import { invalid } from '../job-errors.ts'
+import { invalid } from '@nodosum/messaging/internal'
 
 /**
  * @param call names what the caller has asked for
