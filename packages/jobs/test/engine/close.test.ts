@@ -1,7 +1,7 @@
 import { silentLogger } from '@nodosum/kernel'
 import { silentAudit } from '@nodosum/kernel/internal'
 import { systemRandom } from '@nodosum/kernel/node'
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { sharedMemoryStore } from '../../../store/src/memory/memory-store.ts'
 import { simulatedScheduler } from '../../../testkit/src/index.ts'
 import { Outbox } from '../../src/engine/outbox.ts'
@@ -32,10 +32,11 @@ describe('Outbox.close', () => {
       endingOf: () => expect.unreachable(),
     })
     await outbox.enqueue({ application: 'shop', payload: new Uint8Array(1) })
-    await vi.waitFor(() => {
+    const delivered = () => {
       scheduler.runFor(10)
-      expect(outbox.snapshot().delivered).toBe(1)
-    })
+      return outbox.snapshot().delivered
+    }
+    await expect.poll(delivered).toBe(1)
     await outbox.close()
     expect(scheduler.pendingTimers).toBe(0)
   })
