@@ -38,6 +38,8 @@ describe('Outbox.close', () => {
     }
     await expect.poll(delivered).toBe(1)
     await outbox.close()
+    // The simulator also counts an immediate as a timer, and the last claim leaves one.
+    scheduler.runFor(0)
     expect(scheduler.pendingTimers).toBe(0)
   })
 })
