@@ -834,7 +834,7 @@ requirements:
     where: packages/transport/src/core/admission.ts
     tests:
       - packages/transport/test/driver/pool-accepting.test.ts
-      - packages/transport/test/core/source-address.test.ts
+      - packages/kernel/test/core/host-port.test.ts
       - packages/transport-h2/test/driver/limits.test.ts
       - packages/transport-quic/test/driver/retry.test.ts
   - id: 4.4.4

@@ -13,12 +13,7 @@ import {
   type TimerHandle,
   type TransportLimits,
 } from '@nodosum/kernel'
-import {
-  type ConnectionSnapshot,
-  checkCloseCode,
-  cutCloseReason,
-  invariant,
-} from '@nodosum/kernel/internal'
+import { BaseConnection, checkCloseCode, cutCloseReason } from '@nodosum/kernel/internal'
 import { callbackFailedCode, violationCode } from './close-codes.ts'
 import {
   asksForAck,
@@ -64,25 +59,16 @@ type Handshake = Extract<Segment, { readonly kind: 'hello' | 'welcome' | 'finish
 const earlyMax = 65_536
 
 /** A `Connection` that runs on simulated time. */
-export class SimulatedConnection implements Connection, LinkEnd {
+export class SimulatedConnection extends BaseConnection implements Connection, LinkEnd {
   readonly kind = 'simulated'
-  readonly role: 'dialer' | 'acceptor'
   readonly local: HostPort
-  readonly remote: HostPort
-  readonly #closed = Promise.withResolvers<CloseReason>()
-  readonly closed: Promise<CloseReason> = this.#closed.promise
+  protected readonly streams: SimulatedStreams
   readonly #shared: ConnectionShared
   readonly #endpoint: ConnectionEnd
   readonly #side: 0 | 1
   readonly #peerAddress: string
-  readonly #streams: SimulatedStreams
   readonly #pings: SimulatedPings
-  readonly #startedMs: number
   readonly #timers = new Set<TimerHandle>()
-  #state: 'handshaking' | 'open' | 'closing' | 'closed' = 'handshaking'
-  #peer: PeerIdentity | null = null
-  #reason: CloseReason | null = null
-  #onClosed: ((reason: CloseReason) => void) | null = null
   #isTurnDue = false
   #early: Segment[] = []
   #idleTimeoutMs: number
@@ -92,22 +78,20 @@ export class SimulatedConnection implements Connection, LinkEnd {
   readonly #traffic = { rttMs: 0, sentBytes: 0, sentPackets: 0, receivedBytes: 0, lostPackets: 0 }
 
   constructor(shared: ConnectionShared, endpoint: ConnectionEnd) {
+    super(endpoint.role, endpoint.remote, shared.scheduler)
     const { scheduler, limits, random } = shared
     this.#shared = shared
     this.#endpoint = endpoint
-    this.role = endpoint.role
     this.local = endpoint.local
-    this.remote = endpoint.remote
     this.#peerAddress = `${endpoint.remote.host}:${endpoint.remote.port}`
     this.#side = endpoint.role === 'dialer' ? 0 : 1
-    this.#startedMs = scheduler.nowMs()
-    this.#lastReceivedMs = this.#startedMs
+    this.#lastReceivedMs = this.startedMs
     this.#idleTimeoutMs = limits.idleTimeoutMs
     this.#pings = new SimulatedPings(
       (number) => this.#send({ kind: 'ping', number }),
       () => scheduler.nowMs(),
     )
-    this.#streams = new SimulatedStreams({
+    this.streams = new SimulatedStreams({
       isDialer: endpoint.role === 'dialer',
       limits,
       random,
@@ -121,56 +105,23 @@ export class SimulatedConnection implements Connection, LinkEnd {
     if (endpoint.role === 'dialer') this.#send(this.#handshake('hello'))
   }
 
-  get peer(): PeerIdentity {
-    invariant(this.#peer !== null, 'the peer is unknown before the handshake completes')
-    return this.#peer
-  }
-
-  get isHandshaking(): boolean {
-    return this.#state === 'handshaking'
-  }
-
-  get onStream(): ((stream: ByteStream) => void) | null {
-    return this.#streams.onStream
-  }
-
-  set onStream(callback: ((stream: ByteStream) => void) | null) {
-    this.#streams.onStream = callback
-  }
-
-  get onClosed(): ((reason: CloseReason) => void) | null {
-    return this.#onClosed
-  }
-
-  set onClosed(callback: ((reason: CloseReason) => void) | null) {
-    this.#onClosed = callback
-    if (callback !== null && this.#reason !== null) this.#streams.deliver(callback, this.#reason)
-  }
-
   openStream(): ByteStream {
-    if (this.#state !== 'open') throw this.#lostError(`is ${this.#state}: dial again`)
-    return this.#streams.open()
+    if (this.state !== 'open') throw this.#lostError(`is ${this.state}: dial again`)
+    return this.streams.open()
   }
 
   ping(options: { readonly signal?: AbortSignal } = {}): Promise<number> {
-    if (this.#state === 'open') return this.#pings.ping(options.signal)
-    return Promise.reject(this.#lostError(`is ${this.#state}: dial again`))
+    if (this.state === 'open') return this.#pings.ping(options.signal)
+    return Promise.reject(this.#lostError(`is ${this.state}: dial again`))
   }
 
   stats(): ConnectionStats {
     return {
       ...this.#traffic,
       congestionWindowBytes: 0,
-      bufferedBytes: this.#streams.bufferedBytes,
-      streams: this.#streams.size,
+      bufferedBytes: this.streams.bufferedBytes,
+      streams: this.streams.size,
     }
-  }
-
-  snapshot(): ConnectionSnapshot | null {
-    if (this.#state === 'closed') return null
-    const { role, remote } = this
-    const ageMs = this.#shared.scheduler.nowMs() - this.#startedMs
-    return { role, remote, peer: this.#peer, state: this.#state, ageMs, stats: this.stats() }
   }
 
   close(reason: { readonly code?: number; readonly reason?: string } = {}): Promise<void> {
@@ -180,10 +131,10 @@ export class SimulatedConnection implements Connection, LinkEnd {
     const done = this.closed.then(() => undefined)
     const end: LocalEnd = { code, reason: cutCloseReason(reason.reason ?? ''), error: null }
     this.#closing = { done, end }
-    if (this.#state === 'handshaking') this.abort(end)
-    else if (this.#state === 'open') {
-      this.#state = 'closing'
-      this.#streams.acceptsWrites = false
+    if (this.state === 'handshaking') this.abort(end)
+    else if (this.state === 'open') {
+      this.state = 'closing'
+      this.streams.acceptsWrites = false
       this.#after(this.#shared.limits.closeTimeoutMs, () => this.abort(end))
       this.#schedule()
     }
@@ -192,20 +143,20 @@ export class SimulatedConnection implements Connection, LinkEnd {
 
   /** Closes the connection immediately and notifies the peer. */
   abort(end: LocalEnd): void {
-    if (this.#state === 'closed') return
+    if (this.state === 'closed') return
     this.#send({ kind: 'close', code: end.code, reason: end.reason })
     this.#finish({ ...end, remote: false })
   }
 
   /** Stops the connection silently, without running callbacks or notifying the peer. */
   kill(): void {
-    this.#state = 'closed'
+    this.state = 'closed'
     for (const timer of this.#timers) timer.cancel()
     this.#endpoint.link.attach(this.#side, null)
   }
 
   receive(segment: Segment, sentMs: number): void {
-    if (this.#state === 'closed') return
+    if (this.state === 'closed') return
     this.#lastReceivedMs = this.#shared.scheduler.nowMs()
     this.#traffic.receivedBytes += sizeOf(segment)
     switch (segment.kind) {
@@ -227,7 +178,7 @@ export class SimulatedConnection implements Connection, LinkEnd {
         return
     }
     if (asksForAck(segment)) this.#send({ kind: 'ack', sentMs })
-    if (this.#state !== 'handshaking') this.#receiveOpen(segment)
+    if (this.state !== 'handshaking') this.#receiveOpen(segment)
     else if (this.#early.length < earlyMax) this.#early.push(segment)
   }
 
@@ -237,7 +188,7 @@ export class SimulatedConnection implements Connection, LinkEnd {
   }
 
   #receiveOpen(segment: Segment): void {
-    if (this.#state === 'closed') return
+    if (this.state === 'closed') return
     switch (segment.kind) {
       case 'ack':
         this.#unacked -= 1
@@ -254,7 +205,7 @@ export class SimulatedConnection implements Connection, LinkEnd {
       case 'end':
       case 'reset':
       case 'credit': {
-        const violation = this.#streams.receive(segment)
+        const violation = this.streams.receive(segment)
         if (violation === null) return
         const error = this.#lostError(`was closed: ${violation}`)
         this.abort({ code: violationCode, reason: violation, error })
@@ -263,8 +214,8 @@ export class SimulatedConnection implements Connection, LinkEnd {
   }
 
   #onHandshake(segment: Handshake): void {
-    const expected = this.role === 'dialer' ? 'welcome' : this.#peer === null ? segment.kind : ''
-    if (this.#state !== 'handshaking' || segment.kind !== expected) return
+    const expected = this.role === 'dialer' ? 'welcome' : this.identity === null ? segment.kind : ''
+    if (this.state !== 'handshaking' || segment.kind !== expected) return
     const { protocol, check } = this.#shared
     try {
       if (segment.protocol !== protocol) {
@@ -277,7 +228,7 @@ export class SimulatedConnection implements Connection, LinkEnd {
         this.#send(this.#handshake('welcome'))
         return
       }
-      this.#peer = check(segment.chain, this.#endpoint.expect)
+      this.identity = check(segment.chain, this.#endpoint.expect)
     } catch (error) {
       const { code, message } = error as NodosumError
       this.#send({ kind: 'refuse', code, words: message })
@@ -289,11 +240,11 @@ export class SimulatedConnection implements Connection, LinkEnd {
   }
 
   #open(segment: Handshake): void {
-    this.#state = 'open'
-    this.#streams.peerWindowBytes = segment.windowBytes
+    this.state = 'open'
+    this.streams.peerWindowBytes = segment.windowBytes
     this.#idleTimeoutMs = Math.min(this.#idleTimeoutMs, segment.idleTimeoutMs)
     this.#checkIdle()
-    this.#streams.deliver(this.#shared.opened, this as SimulatedConnection)
+    this.streams.deliver(this.#shared.opened, this as SimulatedConnection)
     for (const early of this.#early.splice(0)) this.#receiveOpen(early)
   }
 
@@ -313,22 +264,22 @@ export class SimulatedConnection implements Connection, LinkEnd {
   }
 
   #schedule(): void {
-    if (this.#isTurnDue || this.#state === 'closed' || this.#state === 'handshaking') return
+    if (this.#isTurnDue || this.state === 'closed' || this.state === 'handshaking') return
     this.#isTurnDue = true
     this.#after(0, () => {
       this.#isTurnDue = false
-      if (!this.#streams.turn()) this.#schedule()
+      if (!this.streams.turn()) this.#schedule()
       this.#closeStep()
     })
   }
 
   #closeStep(): void {
-    if (this.#state !== 'closing' || this.#unacked > 0 || !this.#streams.isFlushed) return
+    if (this.state !== 'closing' || this.#unacked > 0 || !this.streams.isFlushed) return
     if (this.#closing !== null) this.abort(this.#closing.end)
   }
 
   #closedByPeer(code: number, reason: string): void {
-    this.#streams.deliverAll()
+    this.streams.deliverAll()
     const suffix = reason === '' ? '' : `: ${reason}`
     const error =
       code === 0 ? null : this.#lostError(`was closed by the peer with code ${code}${suffix}`)
@@ -336,7 +287,7 @@ export class SimulatedConnection implements Connection, LinkEnd {
   }
 
   #handshakeTimedOut(): void {
-    if (this.#state !== 'handshaking') return
+    if (this.state !== 'handshaking') return
     const { connectTimeoutMs } = this.#shared.limits
     const message = `handshake with ${this.#peerAddress} timed out after ${connectTimeoutMs} ms`
     const error = new NodosumError('ERR_NODOSUM_CONNECT_TIMEOUT', message)
@@ -349,21 +300,19 @@ export class SimulatedConnection implements Connection, LinkEnd {
   }
 
   #finish(reason: CloseReason): void {
-    if (this.#state === 'closed') return
-    this.#state = 'closed'
-    this.#reason = reason
+    if (this.state === 'closed') return
+    this.state = 'closed'
     for (const timer of this.#timers) timer.cancel()
     this.#timers.clear()
     this.#endpoint.link.attach(this.#side, null)
     this.#pings.close(this.#lostError('closed before the ping was answered'))
-    this.#streams.destroyAll(reason.code)
+    this.streams.destroyAll(reason.code)
     this.#shared.ended(this, reason)
-    this.#closed.resolve(reason)
-    if (this.#onClosed !== null) this.#streams.deliver(this.#onClosed, reason)
+    this.reportClosed(reason)
   }
 
   #send(segment: Segment): void {
-    if (this.#state === 'closed') return
+    if (this.state === 'closed') return
     if (asksForAck(segment)) this.#unacked += 1
     this.#traffic.sentBytes += sizeOf(segment)
     this.#traffic.sentPackets += 1

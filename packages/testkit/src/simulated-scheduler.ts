@@ -1,12 +1,10 @@
 import type { Scheduler, TimerHandle } from '@nodosum/kernel'
-import { invariant } from '@nodosum/kernel/internal'
+import { type HeapTimer, invariant, TimerHeap } from '@nodosum/kernel/internal'
 
 /** Maximum timers fired per run, to detect infinite loops. */
 const timersPerRunMax = 1_000_000_000
 /** Maximum timers fired at one instant, to detect loops in which no time passes. */
 const timersPerMomentMax = 10_000_000
-/** The heap is compacted when cancelled timers outnumber both this limit and the live timers. */
-const cancelledKept = 1_024
 
 /** A `Scheduler` on virtual time, which advances only when the test advances it. */
 export interface SimulatedScheduler extends Scheduler {
@@ -50,40 +48,37 @@ export interface SimulatedSchedulerOptions {
 
 /** Creates a clock and timers that advance only when the test advances them. */
 export function simulatedScheduler(options: SimulatedSchedulerOptions = {}): SimulatedScheduler {
-  return new TimerHeap(options)
+  return new VirtualTime(options)
 }
 
-class Timer implements TimerHandle {
-  readonly atMs: number
+class Timer implements TimerHandle, HeapTimer {
+  dueMs = 0
+  index = -1
   readonly order: number
   run: (() => void) | null
-  readonly #owner: TimerHeap
+  readonly #heap: TimerHeap<Timer>
 
-  constructor(owner: TimerHeap, atMs: number, order: number, run: () => void) {
-    this.#owner = owner
-    this.atMs = atMs
+  constructor(heap: TimerHeap<Timer>, order: number, run: () => void) {
+    this.#heap = heap
     this.order = order
     this.run = run
   }
 
   cancel(): void {
-    if (this.run === null) return
     // Release the callback for garbage collection.
     this.run = null
-    this.#owner.cancelled()
+    this.#heap.remove(this)
   }
 }
 
-/** A binary heap of timers, ordered by time and then by creation. */
-class TimerHeap implements SimulatedScheduler {
+class VirtualTime implements SimulatedScheduler {
   #nowMs: number
   #created = 0
-  #live = 0
   #atThisMoment = 0
   readonly #startMs: number
   #wallStartMs: number
   readonly #turns: 'simulated' | 'real'
-  #heap: Timer[] = []
+  readonly #heap = new TimerHeap<Timer>()
   /** Callbacks queued by `soon`. They run before any timer. */
   #soon: (() => void)[] = []
 
@@ -95,7 +90,7 @@ class TimerHeap implements SimulatedScheduler {
   }
 
   get pendingTimers(): number {
-    return this.#live
+    return this.#heap.size
   }
 
   nowMs(): number {
@@ -113,9 +108,8 @@ class TimerHeap implements SimulatedScheduler {
   after(delayMs: number, run: () => void): TimerHandle {
     if (!Number.isFinite(delayMs)) invariant(false, `a timer needs a finite delay, not ${delayMs}`)
     const atMs = delayMs > 0 ? this.#nowMs + delayMs : this.#nowMs
-    const timer = new Timer(this, atMs, this.#created++, run)
-    this.#live += 1
-    this.#push(timer)
+    const timer = new Timer(this.#heap, this.#created++, run)
+    this.#heap.move(timer, atMs)
     return timer
   }
 
@@ -128,12 +122,6 @@ class TimerHeap implements SimulatedScheduler {
   soon(run: () => void): void {
     if (this.#turns === 'simulated') this.#soon.push(run)
     else process.nextTick(run)
-  }
-
-  cancelled(): void {
-    this.#live -= 1
-    const dead = this.#heap.length - this.#live
-    if (dead > cancelledKept && dead > this.#live) this.#sweep()
   }
 
   runFor(durationMs: number): void {
@@ -154,7 +142,7 @@ class TimerHeap implements SimulatedScheduler {
     for (let fired = 0; !condition(); fired++) {
       invariant(fired < timersPerRunMax, 'too many timers fired; probably an infinite loop')
       if (this.#fireNext(untilMs)) continue
-      const why = this.#live === 0 ? 'no timer is left' : `${limitMs} ms have passed`
+      const why = this.#heap.size === 0 ? 'no timer is left' : `${limitMs} ms have passed`
       throw new Error(`the condition does not hold and ${why} (now ${this.#nowMs} ms)`)
     }
     return this.#nowMs - startedMs
@@ -166,61 +154,14 @@ class TimerHeap implements SimulatedScheduler {
       for (const run of this.#soon.splice(0)) run()
       return true
     }
-    for (;;) {
-      const next = this.#heap[0]
-      if (next === undefined || next.atMs > untilMs) return false
-      this.#pop()
-      const { run } = next
-      if (run === null) continue
-      next.run = null
-      this.#live -= 1
-      this.#atThisMoment = next.atMs > this.#nowMs ? 0 : this.#atThisMoment + 1
-      invariant(this.#atThisMoment < timersPerMomentMax, 'timers fire without time passing')
-      if (next.atMs > this.#nowMs) this.#nowMs = next.atMs
-      run()
-      return true
-    }
+    const next = this.#heap.first
+    if (next === undefined || next.dueMs > untilMs) return false
+    const { run, dueMs } = next
+    next.cancel()
+    this.#atThisMoment = dueMs > this.#nowMs ? 0 : this.#atThisMoment + 1
+    invariant(this.#atThisMoment < timersPerMomentMax, 'timers fire without time passing')
+    if (dueMs > this.#nowMs) this.#nowMs = dueMs
+    run?.()
+    return true
   }
-
-  /**
-   * Removes cancelled timers and rebuilds the heap by sorting it, since a sorted array is a valid heap. The
-   * firing order does not change.
-   */
-  #sweep(): void {
-    this.#heap = this.#heap.filter(({ run }) => run !== null)
-    this.#heap.sort((a, b) => (isBefore(a, b) ? -1 : 1))
-  }
-
-  #push(timer: Timer): void {
-    const heap = this.#heap
-    let at = heap.push(timer) - 1
-    while (at > 0) {
-      const parent = (at - 1) >> 1
-      if (!isBefore(timer, heap[parent] as Timer)) break
-      heap[at] = heap[parent] as Timer
-      at = parent
-    }
-    heap[at] = timer
-  }
-
-  #pop(): void {
-    const heap = this.#heap
-    const last = heap.pop() as Timer
-    if (heap.length === 0) return
-    let at = 0
-    for (;;) {
-      let child = 2 * at + 1
-      if (child >= heap.length) break
-      const right = child + 1
-      if (right < heap.length && isBefore(heap[right] as Timer, heap[child] as Timer)) child = right
-      if (!isBefore(heap[child] as Timer, last)) break
-      heap[at] = heap[child] as Timer
-      at = child
-    }
-    heap[at] = last
-  }
-}
-
-function isBefore(a: Timer, b: Timer): boolean {
-  return a.atMs === b.atMs ? a.order < b.order : a.atMs < b.atMs
 }

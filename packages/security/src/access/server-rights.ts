@@ -9,6 +9,7 @@ import {
 import type { ServerRules } from '@nodosum/kernel/internal'
 import { type AccessResult, AccessTable, listRules } from '../core/access-rules.ts'
 import type { Caller } from '../core/callers.ts'
+import { isPresent } from '../core/presence.ts'
 import { nodeUri, trustDomainOf } from '../core/spiffe-id.ts'
 import type { IdentityMatch, PeerMember, PeerPorts } from '../ports.ts'
 
@@ -156,7 +157,7 @@ export class ServerRights implements ServerRules {
     const hasNews = match === 'cluster' && this.#learnIdentities(members)
     this.#report([
       { nodeId: self, applications: this.#ownApplications },
-      ...members.filter(isRunning),
+      ...members.filter(isPresent),
     ])
     if (hasNews) this.onChange?.()
   }
@@ -172,7 +173,7 @@ export class ServerRights implements ServerRules {
       const known = before.get(nodeId)
       const uri = this.#peers?.sessions.get(nodeId)?.uri || (known?.bootId === bootId && known.uri)
       if (uri) this.#shown.set(nodeId, { bootId, uri })
-      else if (isRunning(member)) this.#peers?.open(nodeId)
+      else if (isPresent(member)) this.#peers?.open(nodeId)
       hasNews ||= (uri || undefined) !== known?.uri
     }
     return hasNews
@@ -212,8 +213,4 @@ export class ServerRights implements ServerRules {
       reason,
     })
   }
-}
-
-function isRunning({ state }: PeerMember): boolean {
-  return state !== 'failed' && state !== 'left'
 }

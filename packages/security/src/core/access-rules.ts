@@ -87,9 +87,7 @@ export class AccessTable {
         // A server can run any handler anyway, and needs the right to take over jobs and state.
         callers: new Callers([...from, ...(servedBy ?? [])]),
       }
-      const known = this.#rules.get(application)
-      if (known === undefined) this.#rules.set(application, [compiled])
-      else known.push(compiled)
+      this.#rules.getOrInsert(application, []).push(compiled)
     }
   }
 

@@ -52,20 +52,6 @@ export function readRevocationLists(
   return lists
 }
 
-/**
- * Reads the revocation list of one CA in PEM or DER, and checks its signature. Several lists of that
- * CA are merged.
- *
- * @param caPem the CAs that may have signed it
- * @throws ERR_NODOSUM_CONFIG_INVALID as `readRevocationLists`, and if the file has lists of several CAs
- */
-export function readRevocationList(bytes: Uint8Array, caPem: string): RevocationList {
-  const lists = [...readRevocationLists(bytes, caPem).values()]
-  const { size } = new Set(lists.map(({ issuer }) => issuer))
-  if (size > 1) throw configInvalid(`it has lists of ${size} CAs; read it with readRevocationLists`)
-  return lists.reduce(merge)
-}
-
 /** Parses a file without checking signatures. `name` is how error messages refer to a list. */
 export function parseLists(bytes: Uint8Array): { fields: RevocationFields; name: string }[] {
   if (bytes.length > revocationListBytesMax) {

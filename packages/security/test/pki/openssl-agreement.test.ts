@@ -3,8 +3,8 @@ import { afterAll, describe, expect, it } from 'vitest'
 import { createPeerVerifier } from '../../src/index.ts'
 import { inspectCertificate } from '../../src/pki/inspect-certificate.ts'
 import { chainOf, validUntilMs } from '../../src/pki/peer-verifier.ts'
-import { readRevocationList } from '../../src/pki/revocation-list.ts'
 import { type Certificate, derChainOf, OpensslPki, pssSigning, rsaKey } from '../openssl-pki.ts'
+import { readRevocationList } from './read-one-list.ts'
 
 const pki = new OpensslPki()
 const root = pki.authority('root')

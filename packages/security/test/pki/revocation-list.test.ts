@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { readRevocationLists } from '../../src/index.ts'
-import { readRevocationList } from '../../src/pki/revocation-list.ts'
 import { dayMs, extension, issue, issueRevocationList, nowMs, pemOf } from '../certificates.ts'
+import { readRevocationList } from './read-one-list.ts'
 
 it('a list signed by the CA is read from DER and from PEM', async () => {
   const ca = await issue({ ca: true })
@@ -139,10 +139,6 @@ describe('a file with several lists', async () => {
         nextUpdateMs: nowMs + dayMs,
       })
     }
-  })
-
-  it('is rejected by readRevocationList if the lists are from several CAs', () => {
-    expect(() => readRevocationList(join(first, second), caPem)).toThrow('readRevocationLists')
   })
 
   it('cannot replace a list with an older one, even among the partitions of one CA', async () => {

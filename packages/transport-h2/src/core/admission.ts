@@ -1,4 +1,4 @@
-import { BoundedMap, type TableSizes, TokenBucket } from '@nodosum/kernel/internal'
+import { BoundedMap, sourceOf, type TableSizes, TokenBucket } from '@nodosum/kernel/internal'
 
 /** Limits on incoming connections. */
 export interface AdmissionLimits {
@@ -90,15 +90,4 @@ export class Admission {
     count.connections -= 1
     if (count.connections === 0) this.#sources.delete(admitted.source)
   }
-}
-
-/** Returns an IPv4 address, or the /64 prefix of an IPv6 address, since one client usually owns a whole /64. */
-export function sourceOf(host: string): string {
-  if (!host.includes(':')) return host
-  const [head = '', tail] = host.toLowerCase().split('%', 1)[0]?.split('::') ?? []
-  const before = head === '' ? [] : head.split(':')
-  const after = tail === undefined || tail === '' ? [] : tail.split(':')
-  const missing = tail === undefined ? 0 : Math.max(0, 8 - before.length - after.length)
-  const groups = [...before, ...Array.from({ length: missing }, () => '0'), ...after]
-  return `${groups.slice(0, 4).join(':')}::/64`
 }

@@ -6,14 +6,13 @@ import {
   type Scheduler,
   type TimerHandle,
 } from '@nodosum/kernel'
-import type { ConnectionSnapshot, VerifyPeer } from '@nodosum/kernel/internal'
 import {
+  BaseConnection,
   checkCloseCode,
   errorFields,
   formatHostPort,
-  invariant,
   slowHandshakeFactor,
-  type TableSizes,
+  type VerifyPeer,
 } from '@nodosum/kernel/internal'
 import type {
   ByteStream,
@@ -21,7 +20,6 @@ import type {
   Connection,
   ConnectionStats,
   HostPort,
-  PeerIdentity,
 } from '@nodosum/transport'
 import { errorCodeOfRefusal } from '@nodosum/transport/internal'
 import type { Admitted } from '../core/admission.ts'
@@ -106,22 +104,16 @@ interface GracefulClose {
   isAsked: boolean
 }
 
-export class H2Connection implements Connection, LinkEvents, SessionEvents {
+export class H2Connection extends BaseConnection implements Connection, LinkEvents, SessionEvents {
   readonly kind = 'h2'
-  readonly role: 'dialer' | 'acceptor'
-  readonly remote: HostPort
-  readonly #closed = Promise.withResolvers<CloseReason>()
-  readonly closed: Promise<CloseReason> = this.#closed.promise
   /** The connection's admission record; null when this end dialed. */
   readonly admitted: Admitted | null
+  protected readonly streams: StreamTable
   readonly #shared: ConnectionShared
   readonly #expect: NodeId | undefined
   readonly #onPeerHeard: (() => void) | undefined
   readonly #peerLabel: string
-  readonly #startedMs: number
-  readonly #streams: StreamTable
   readonly #pings: Pinger
-  #state: 'handshaking' | 'open' | 'closing' | 'closed' = 'handshaking'
   #link: Link | null = null
   #isLinkGone = false
   #session: EngineSession | null = null
@@ -131,25 +123,20 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
   #writeWatch: WriteWatch | null = null
   /** The deadline of the current state: handshake, close or linger. */
   #timer: TimerHandle | null = null
-  #peer: PeerIdentity | null = null
-  #onClosed: ((reason: CloseReason) => void) | null = null
-  #reason: CloseReason | null = null
   #closing: GracefulClose | null = null
   /** The peer's close reason. The connection closes once all earlier data is delivered. */
   #peerClose: CloseReason | null = null
 
   constructor(shared: ConnectionShared, options: ConnectionOptions) {
-    const { settings, scheduler, counters } = shared
+    super(options.role, options.remote, shared.scheduler)
+    const { settings, counters } = shared
     this.#shared = shared
-    this.role = options.role
-    this.remote = options.remote
     this.admitted = options.admitted
     this.#expect = options.expect
     this.#onPeerHeard = options.onPeerHeard
     this.#peerLabel = formatHostPort(options.remote)
-    this.#startedMs = scheduler.nowMs()
     this.#pings = new Pinger(this.#peerLabel)
-    this.#streams = new StreamTable({
+    this.streams = new StreamTable({
       isDialer: options.role === 'dialer',
       limits: settings,
       sendControl: (frame) => {
@@ -171,45 +158,19 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
     return this.#link?.local ?? { host: '', port: 0 }
   }
 
-  get peer(): PeerIdentity {
-    invariant(this.#peer !== null, 'a connection must be authenticated before it is handed over')
-    return this.#peer
-  }
-
-  get onStream(): ((stream: ByteStream) => void) | null {
-    return this.#streams.onStream
-  }
-
-  set onStream(callback: ((stream: ByteStream) => void) | null) {
-    this.#streams.onStream = callback
-  }
-
-  get onClosed(): ((reason: CloseReason) => void) | null {
-    return this.#onClosed
-  }
-
-  set onClosed(callback: ((reason: CloseReason) => void) | null) {
-    this.#onClosed = callback
-    if (callback !== null && this.#reason !== null) this.#streams.deliver(callback, this.#reason)
-  }
-
-  get isHandshaking(): boolean {
-    return this.#state === 'handshaking'
-  }
-
   /** True if the connection was ever open. */
   get wasOpen(): boolean {
     return this.#keepAlive !== null
   }
 
   openStream(): ByteStream {
-    if (this.#state !== 'open' || this.#peerClose !== null) {
+    if (this.state !== 'open' || this.#peerClose !== null) {
       throw new NodosumError(
         'ERR_NODOSUM_CONNECTION_LOST',
         `the connection to ${this.#peerLabel} is closing or closed: dial again`,
       )
     }
-    return this.#streams.open()
+    return this.streams.open()
   }
 
   ping(options: { readonly signal?: AbortSignal } = {}): Promise<number> {
@@ -244,20 +205,9 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
       receivedBytes: this.#link?.receivedBytes ?? 0,
       lostPackets: 0,
       congestionWindowBytes: 0,
-      bufferedBytes: this.#streams.bufferedBytes,
-      streams: this.#streams.size,
+      bufferedBytes: this.streams.bufferedBytes,
+      streams: this.streams.size,
     }
-  }
-
-  countTables(tables: TableSizes): void {
-    this.#streams.countTables(tables)
-  }
-
-  snapshot(): ConnectionSnapshot | null {
-    if (this.#state === 'closed') return null
-    const { role, remote } = this
-    const ageMs = this.#shared.scheduler.nowMs() - this.#startedMs
-    return { role, remote, peer: this.#peer, state: this.#state, ageMs, stats: this.stats() }
   }
 
   close(reason: { readonly code?: number; readonly reason?: string } = {}): Promise<void> {
@@ -267,11 +217,11 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
     const done = this.closed.then(() => undefined)
     const close = closedByCaller(code, reason.reason ?? '')
     this.#closing = { done, close, isAsked: false }
-    if (this.#state === 'handshaking') {
+    if (this.state === 'handshaking') {
       this.abort(close)
-    } else if (this.#state === 'open') {
-      this.#state = 'closing'
-      this.#streams.acceptsWrites = false
+    } else if (this.state === 'open') {
+      this.state = 'closing'
+      this.streams.acceptsWrites = false
       this.#setTimer(this.#shared.settings.closeTimeoutMs, () => this.abort(close))
       this.#closeStep()
     }
@@ -280,7 +230,7 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
 
   /** Closes the connection immediately, without flushing. */
   abort(close: LocalClose): void {
-    if (this.#state === 'closed') return
+    if (this.state === 'closed') return
     const { closeMessage, error } = close
     if (!this.#isLinkGone && this.#link !== null) {
       if (closeMessage !== null && this.#session !== null) {
@@ -305,12 +255,12 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
 
   secured(proof: PeerProof): void {
     const link = this.#link
-    if (this.#state !== 'handshaking' || link === null) return
+    if (this.state !== 'handshaking' || link === null) return
     this.#onPeerHeard?.()
     try {
       const { verifyPeer, ignoresDates } = this.#shared
       const demands = { verifyPeer, ignoresDates, expect: this.#expect, peer: this.#peerLabel }
-      this.#peer = checkPeer(proof, demands)
+      this.identity = checkPeer(proof, demands)
     } catch (error) {
       this.abort(peerRefused(error as NodosumError))
       return
@@ -318,7 +268,7 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
     const session = link.startSession(this)
     this.#session = session
     const { scheduler } = this.#shared
-    this.#writeWatch = new WriteWatch(scheduler, link, () => this.#streams.hasUnsentBytes)
+    this.#writeWatch = new WriteWatch(scheduler, link, () => this.streams.hasUnsentBytes)
     if (this.role === 'acceptor') return
     const control = session.request(controlPath)
     if (control === null) return
@@ -329,16 +279,16 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
     })
     control.on('close', () => {
       // The stream also closes with its session, whose own reason then takes precedence.
-      if (this.#state !== 'handshaking' || this.#peerClose !== null || session.isDestroyed) return
+      if (this.state !== 'handshaking' || this.#peerClose !== null || session.isDestroyed) return
       this.abort(handshakeReset(this.#peerLabel, control.rstCode ?? 0))
     })
   }
 
   requested(stream: RequestedStream, path: string): void {
     const session = this.#session
-    if (session === null || this.#state === 'closed') return
-    if (this.#state !== 'handshaking') {
-      this.#streams.requested(stream, path)
+    if (session === null || this.state === 'closed') return
+    if (this.state !== 'handshaking') {
+      this.streams.requested(stream, path)
     } else if (path !== controlPath) {
       this.abort(versionRefused(this.#peerLabel, `it requested ${JSON.stringify(path)}`))
     } else {
@@ -358,7 +308,7 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
 
   closeMessage(opaque: Uint8Array | undefined): void {
     const message = opaque === undefined ? undefined : decodeCloseMessage(opaque)
-    if (this.#state === 'closed') {
+    if (this.state === 'closed') {
       // Both ends have sent a close message, so the session can be destroyed now.
       if (message !== undefined) this.#session?.destroy()
       return
@@ -372,10 +322,10 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
     const { code, reason } = message
     const error = errorOfCloseMessage(message, this.#peerLabel, errorCodeOfRefusal(message.code))
     this.#peerClose = { code, reason, remote: true, error }
-    this.#streams.acceptsWrites = false
+    this.streams.acceptsWrites = false
     // Earlier data is still buffered in Node's streams. Deliver it and the stream ends before closing.
     setImmediate(() => {
-      this.#streams.drain()
+      this.streams.drain()
       setImmediate(() => this.#finishPeerClose())
     })
   }
@@ -386,9 +336,9 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
 
   gone(error: Error | null): void {
     this.#isLinkGone = true
-    if (this.#state === 'closed') this.#timer?.cancel()
+    if (this.state === 'closed') this.#timer?.cancel()
     else if (this.#peerClose === null) {
-      this.abort(lost(this.#peerLabel, this.#state === 'handshaking', error))
+      this.abort(lost(this.#peerLabel, this.state === 'handshaking', error))
     }
     this.#shared.gone(this)
   }
@@ -406,11 +356,11 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
   }
 
   #open(session: EngineSession): void {
-    if (this.#state !== 'handshaking') return
+    if (this.state !== 'handshaking') return
     const { scheduler, settings } = this.#shared
-    this.#state = 'open'
+    this.state = 'open'
     this.#clearTimer()
-    this.#streams.use(session)
+    this.streams.use(session)
     this.#pings.use(session)
     const idleTimeoutMs = idleTimeoutOf(settings)
     this.#keepAlive = new KeepAlive({
@@ -424,17 +374,17 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
       },
       onSilent: () => this.abort(idleTimedOut(this.#peerLabel, idleTimeoutMs)),
     })
-    this.#streams.deliver(this.#shared.opened, this as H2Connection)
+    this.streams.deliver(this.#shared.opened, this as H2Connection)
   }
 
   #useControl(stream: EngineStream): void {
     this.#control = new ControlStream(stream, {
       onFrame: (frame) => {
-        if (this.#state === 'open' || this.#state === 'closing')
-          this.#streams.handleControlFrame(frame)
+        if (this.state === 'open' || this.state === 'closing')
+          this.streams.handleControlFrame(frame)
       },
       onBroken: (why) => {
-        if (this.#state === 'open' || this.#state === 'closing') this.#controlBroken(why)
+        if (this.state === 'open' || this.state === 'closing') this.#controlBroken(why)
       },
     })
   }
@@ -448,8 +398,8 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
 
   #closeStep(): void {
     const closing = this.#closing
-    if (this.#state !== 'closing' || closing === null) return
-    if (closing.isAsked || !this.#streams.isFlushed) return
+    if (this.state !== 'closing' || closing === null) return
+    if (closing.isAsked || !this.streams.isFlushed) return
     closing.isAsked = true
     const over = (): void => this.abort(closing.close)
     // The reply overtakes the peer's queued data, so let HTTP/2 deliver the rest of what it has read.
@@ -459,7 +409,7 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
 
   #finishPeerClose(): void {
     const closeMessage = this.#peerClose
-    if (closeMessage === null || this.#state === 'closed') return
+    if (closeMessage === null || this.state === 'closed') return
     this.#finish(closeMessage)
     this.#session?.destroy()
   }
@@ -475,7 +425,7 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
 
   #violated(what: string): void {
     // After its close message, a peer may tear down its streams in any order.
-    if (this.#state === 'closed' || this.#peerClose !== null) return
+    if (this.state === 'closed' || this.#peerClose !== null) return
     this.#shared.counters.violations += 1
     this.abort(violated(this.#peerLabel, what))
   }
@@ -489,19 +439,16 @@ export class H2Connection implements Connection, LinkEvents, SessionEvents {
   }
 
   #finish(reason: CloseReason): void {
-    this.#state = 'closed'
-    this.#reason = reason
+    this.state = 'closed'
     this.#clearTimer()
     this.#keepAlive?.stop()
     this.#writeWatch?.stop()
     this.#writeWatch = null
     this.#linger()
     this.#pings.close()
-    this.#streams.destroyAll(reason.code)
+    this.streams.destroyAll(reason.code)
     this.#shared.closed(this, reason)
-    this.#closed.resolve(reason)
-    const callback = this.#onClosed
-    if (callback !== null) this.#streams.deliver(callback, reason)
+    this.reportClosed(reason)
   }
 
   #setTimer(delayMs: number, run: () => void): void {

@@ -1,10 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import {
-  Admission,
-  type AdmissionLimits,
-  type Admitted,
-  sourceOf,
-} from '../../src/core/admission.ts'
+import { Admission, type AdmissionLimits, type Admitted } from '../../src/core/admission.ts'
 
 const generous: AdmissionLimits = {
   connectionsMax: 100,
@@ -75,24 +70,5 @@ describe('admission', () => {
     expect(admission.admit('10.0.0.3', 2, 0)).toBe('rate')
     expect(admission.admit('10.0.0.3', 2, 999)).toBe('rate')
     admitted(admission.admit('10.0.0.3', 2, 1_000))
-  })
-})
-
-describe('a source', () => {
-  it('is the whole address for IPv4', () => {
-    expect(sourceOf('192.0.2.7')).toBe('192.0.2.7')
-  })
-
-  it('is the /64 prefix for IPv6, in any notation', () => {
-    const same = [
-      '2001:db8:1:2::1',
-      '2001:DB8:1:2:3:4:5:6',
-      '2001:db8:1:2:ffff::',
-      '2001:db8:1:2::1%eth0',
-    ]
-    expect(new Set(same.map(sourceOf))).toEqual(new Set(['2001:db8:1:2::/64']))
-    expect(sourceOf('2001:db8:1:3::1')).not.toBe(sourceOf('2001:db8:1:2::1'))
-    expect(sourceOf('::1')).toBe('0:0:0:0::/64')
-    expect(sourceOf('fe80::1%eth0')).toBe('fe80:0:0:0::/64')
   })
 })

@@ -1,5 +1,4 @@
 import { cutCloseReason } from '@nodosum/kernel/internal'
-import type { CloseReason } from '@nodosum/transport'
 import type { EngineConnection } from '../ports.ts'
 import type { LocalClose } from './close-reason.ts'
 import type { Outlet } from './outlet.ts'
@@ -11,8 +10,6 @@ export interface ConnectionEndingOptions {
   readonly sender: PacketSender
   readonly outlet: Outlet
   readonly settings: { readonly lingerMaxMs: number; readonly refusalLingerMs: number }
-  /** Calls an application callback. */
-  readonly deliver: (callback: (reason: CloseReason) => void, reason: CloseReason) => void
 }
 
 /** Fractions of the linger time at which the close is resent, even if the peer sends nothing. */
@@ -24,15 +21,11 @@ const lateAnswersMax = 8
 /** Limit on saved datagrams. The last handshake flight needs two or three, and the close needs one. */
 const datagramsMax = 8
 
-/** Runs the closing phase of a connection and notifies its listeners. */
+/** Runs the closing phase of a connection. */
 export class ConnectionEnding {
-  readonly #closed = Promise.withResolvers<CloseReason>()
-  readonly closed: Promise<CloseReason> = this.#closed.promise
   /** The graceful close in progress, if any. */
   graceful: GracefulClose | null = null
   readonly #options: ConnectionEndingOptions
-  #onClosed: ((reason: CloseReason) => void) | null = null
-  #reason: CloseReason | null = null
   /** Datagrams to resend: the close, plus any handshake data that the peer needs to decrypt it. */
   readonly #datagrams: Buffer[] = []
   #lateAnswers = 0
@@ -43,24 +36,13 @@ export class ConnectionEnding {
     this.#options = options
   }
 
-  get onClosed(): ((reason: CloseReason) => void) | null {
-    return this.#onClosed
-  }
-
-  set onClosed(callback: ((reason: CloseReason) => void) | null) {
-    this.#onClosed = callback
-    if (callback !== null && this.#reason !== null) this.#options.deliver(callback, this.#reason)
-  }
-
   get deadlineMs(): number {
     return this.graceful?.deadlineMs ?? Number.POSITIVE_INFINITY
   }
 
   /** Starts a graceful close that will finish by sending `end`. */
-  begin(end: LocalClose, times: { deadlineMs: number; idleTimeoutMs: number }): GracefulClose {
-    const done = this.closed.then(() => undefined)
-    this.graceful = new GracefulClose(end, { engine: this.#options.engine, done, ...times })
-    return this.graceful
+  begin(end: LocalClose, options: Omit<GracefulCloseOptions, 'engine'>): void {
+    this.graceful = new GracefulClose(end, { engine: this.#options.engine, ...options })
   }
 
   /**
@@ -110,12 +92,6 @@ export class ConnectionEnding {
     if (this.#lateAnswers >= lateAnswersMax) return
     this.#lateAnswers += 1
     this.#sendClose()
-  }
-
-  finish(reason: CloseReason): void {
-    this.#reason = reason
-    this.#closed.resolve(reason)
-    if (this.#onClosed !== null) this.#options.deliver(this.#onClosed, reason)
   }
 
   #sendClose(): void {

@@ -7,15 +7,14 @@ import {
   type Scheduler,
   type TimerHandle,
 } from '@nodosum/kernel'
-import type { ConnectionSnapshot, VerifyPeer } from '@nodosum/kernel/internal'
 import {
+  BaseConnection,
   checkCloseCode,
   cutCloseReason,
   errorFields,
   formatHostPort,
-  invariant,
   slowHandshakeFactor,
-  type TableSizes,
+  type VerifyPeer,
 } from '@nodosum/kernel/internal'
 import type {
   ByteStream,
@@ -23,7 +22,6 @@ import type {
   Connection,
   ConnectionStats,
   HostPort,
-  PeerIdentity,
 } from '@nodosum/transport'
 import { alertFor } from '../core/close-codes.ts'
 import { DelayedAck } from '../core/delayed-ack.ts'
@@ -94,19 +92,17 @@ export interface ConnectionOptions {
   readonly isPeerBusy?: (() => boolean) | undefined
 }
 
-export class QuicConnection implements Connection, Timed {
+export class QuicConnection extends BaseConnection implements Connection, Timed {
   readonly kind = 'quic'
-  readonly role: 'dialer' | 'acceptor'
   readonly local: HostPort
-  readonly remote: HostPort
   readonly outlet: Outlet
   readonly routes: readonly [own: string, ...first: string[]]
   deadlineMs: number = Number.POSITIVE_INFINITY
   /** Whether a turn is scheduled; the endpoint sets it. */
   isScheduled = false
+  protected readonly streams: StreamTable
   readonly #shared: ConnectionShared
   readonly #engine: EngineConnection
-  readonly #streams: StreamTable
   readonly #pings: PingStreams
   readonly #path: { from: HostPort; to: HostPort }
   readonly #expect: NodeId | undefined
@@ -116,13 +112,9 @@ export class QuicConnection implements Connection, Timed {
   readonly #ending: ConnectionEnding
   readonly #flow: PacketFlow
   readonly #peerLabel: string
-  readonly #startedMs: number
   readonly #isPeerBusy: (() => boolean) | undefined
-  /** How many times `connectTimeoutMs` the handshake has been given. */
   /** How much longer than `connectTimeoutMs` the handshake may take, because the peer is busy. */
   #extendedMs = 0
-  #state: 'handshaking' | 'open' | 'closing' | 'closed' = 'handshaking'
-  #peer: PeerIdentity | null = null
   /** Null during the handshake. */
   #keepAlive: KeepAlive | null = null
   #keepAliveTimer: TimerHandle | null = null
@@ -135,37 +127,28 @@ export class QuicConnection implements Connection, Timed {
   readonly #ack: DelayedAck
 
   constructor(shared: ConnectionShared, options: ConnectionOptions) {
+    super(options.role, options.outlet.remote, shared.scheduler)
     const { engine, outlet, role } = options
     const { remote } = outlet
     const { settings, scheduler } = shared
     this.#shared = shared
     this.#engine = engine
-    this.role = role
     this.local = shared.local
-    this.remote = remote
     this.outlet = outlet
     this.routes = options.routes
     this.#path = { from: remote, to: shared.local }
     this.#expect = options.expect
     this.#onPeerHeard = options.onPeerHeard
     this.#peerLabel = formatHostPort(remote)
-    this.#startedMs = scheduler.nowMs()
-    this.#ack = new DelayedAck(this.#startedMs)
+    this.#ack = new DelayedAck(this.startedMs)
     this.#negotiatedIdleMs = settings.idleTimeoutMs
     this.#isPeerBusy = options.isPeerBusy
     this.#meter = new ConnectionMeter(engine)
     this.#unread = new UnreadBytes(settings.streamWindowBytes, () => this.#meter.receivedBytes)
     const { sender, pathSizes } = shared
-    const nowMs = this.#startedMs
+    const nowMs = this.startedMs
     this.#flow = new PacketFlow({ engine, outlet, sender, pathSizes, meter: this.#meter, nowMs })
-    this.#ending = new ConnectionEnding({
-      engine,
-      role,
-      sender,
-      outlet,
-      settings,
-      deliver: (callback, reason) => this.#streams.deliver(callback, reason),
-    })
+    this.#ending = new ConnectionEnding({ engine, role, sender, outlet, settings })
     const isDialer = role === 'dialer'
     this.#pings = new PingStreams({
       engine,
@@ -176,7 +159,7 @@ export class QuicConnection implements Connection, Timed {
       schedule: () => this.#scheduleOutput(),
       onViolation: (what) => this.abort(pingsViolated(this.#peerLabel, what)),
     })
-    this.#streams = new StreamTable({
+    this.streams = new StreamTable({
       engine,
       isDialer,
       pings: this.#pings,
@@ -191,34 +174,13 @@ export class QuicConnection implements Connection, Timed {
     shared.timers.add(this)
   }
 
-  get peer(): PeerIdentity {
-    invariant(this.#peer !== null, 'a connection must be authenticated before it is handed over')
-    return this.#peer
+  override get onStream(): ((stream: ByteStream) => void) | null {
+    return this.streams.onStream
   }
 
-  get onStream(): ((stream: ByteStream) => void) | null {
-    return this.#streams.onStream
-  }
-
-  set onStream(callback: ((stream: ByteStream) => void) | null) {
-    this.#streams.onStream = callback
-    if (callback !== null && this.#streams.size > 0) this.#schedule()
-  }
-
-  get closed(): Promise<CloseReason> {
-    return this.#ending.closed
-  }
-
-  get onClosed(): ((reason: CloseReason) => void) | null {
-    return this.#ending.onClosed
-  }
-
-  set onClosed(callback: ((reason: CloseReason) => void) | null) {
-    this.#ending.onClosed = callback
-  }
-
-  get isHandshaking(): boolean {
-    return this.#state === 'handshaking'
+  override set onStream(callback: ((stream: ByteStream) => void) | null) {
+    this.streams.onStream = callback
+    if (callback !== null && this.streams.size > 0) this.#schedule()
   }
 
   /** The peer's connection id. */
@@ -228,17 +190,17 @@ export class QuicConnection implements Connection, Timed {
 
   /** True once the peer's certificate has been verified. */
   get wasOpen(): boolean {
-    return this.#peer !== null
+    return this.identity !== null
   }
 
   openStream(): ByteStream {
-    if (this.#state !== 'open') throw notOpen(this.#peerLabel, this.#state)
-    return this.#streams.open()
+    if (this.state !== 'open') throw notOpen(this.#peerLabel, this.state)
+    return this.streams.open()
   }
 
   ping(options: { readonly signal?: AbortSignal } = {}): Promise<number> {
-    if (this.#state === 'open') return this.#pings.ping(options.signal)
-    return Promise.reject(notOpen(this.#peerLabel, this.#state))
+    if (this.state === 'open') return this.#pings.ping(options.signal)
+    return Promise.reject(notOpen(this.#peerLabel, this.state))
   }
 
   keepAlive(): boolean {
@@ -247,7 +209,7 @@ export class QuicConnection implements Connection, Timed {
 
   stats(): ConnectionStats {
     const { sentBytes, sentPackets, receivedBytes, lostPackets } = this.#meter
-    const { bufferedBytes, size } = this.#streams
+    const { bufferedBytes, size } = this.streams
     const ofEngine = { ...this.#meter.reading(this.#shared.scheduler.nowMs()), lostPackets }
     return { ...ofEngine, sentBytes, sentPackets, receivedBytes, bufferedBytes, streams: size }
   }
@@ -262,17 +224,6 @@ export class QuicConnection implements Connection, Timed {
     return { sentBytes, sentPackets }
   }
 
-  countTables(tables: TableSizes): void {
-    this.#streams.countTables(tables)
-  }
-
-  snapshot(): ConnectionSnapshot | null {
-    if (this.#state === 'closed') return null
-    const { role, remote } = this
-    const ageMs = this.#shared.scheduler.nowMs() - this.#startedMs
-    return { role, remote, peer: this.#peer, state: this.#state, ageMs, stats: this.stats() }
-  }
-
   close(options: { readonly code?: number; readonly reason?: string } = {}): Promise<void> {
     const { code = 0, reason = '' } = options
     checkCloseCode(code)
@@ -281,13 +232,13 @@ export class QuicConnection implements Connection, Timed {
 
   /** Closes the connection immediately, without flushing. */
   abort(close: LocalClose): void {
-    if (this.#state !== 'closed') this.#terminate(close)
+    if (this.state !== 'closed') this.#terminate(close)
   }
 
   /** Feeds one datagram from the peer to the engine. */
   receive(bytes: Buffer): void {
-    if (this.#state === 'closed') return this.#ending.answerLate()
-    if (this.#state === 'handshaking') this.#onPeerHeard?.()
+    if (this.state === 'closed') return this.#ending.answerLate()
+    if (this.state === 'handshaking') this.#onPeerHeard?.()
     this.#hasReceived = true
     this.#ack.received()
     this.#meter.changed()
@@ -306,7 +257,7 @@ export class QuicConnection implements Connection, Timed {
    * @param connections the number of connections that have a turn now
    */
   turn(nowMs: number, connections: number): void {
-    if (this.#state === 'closed') return
+    if (this.state === 'closed') return
     try {
       this.#turn(nowMs, connections)
     } catch (error) {
@@ -319,12 +270,12 @@ export class QuicConnection implements Connection, Timed {
   }
 
   onDeadline(nowMs: number): void {
-    if (this.#state === 'closed') return this.#linger(this.#ending.linger(nowMs))
+    if (this.state === 'closed') return this.#linger(this.#ending.linger(nowMs))
     this.deadlineMs = Number.POSITIVE_INFINITY
     if (this.#engine.timeout() === 0) this.#flow.timedOut(nowMs)
     this.#engine.onTimeout()
     this.#meter.changed()
-    if (this.#state === 'handshaking' && nowMs >= this.#handshakeDeadlineMs) {
+    if (this.state === 'handshaking' && nowMs >= this.#handshakeDeadlineMs) {
       const { connectTimeoutMs } = this.#shared.settings
       const waitedMs = connectTimeoutMs + this.#extendedMs
       if (waitedMs >= slowHandshakeFactor * connectTimeoutMs || this.#isPeerBusy?.() !== true)
@@ -335,51 +286,51 @@ export class QuicConnection implements Connection, Timed {
   }
 
   get #handshakeDeadlineMs(): number {
-    return this.#startedMs + this.#shared.settings.connectTimeoutMs + this.#extendedMs
+    return this.startedMs + this.#shared.settings.connectTimeoutMs + this.#extendedMs
   }
 
   #turn(nowMs: number, connections: number): void {
-    const isHeld = this.#hold.continues(this.#streams.bufferedBytes)
+    const isHeld = this.#hold.continues(this.streams.bufferedBytes)
     const hasReceived = this.#hasReceived
     if (isHeld && !hasReceived) return this.#schedule()
-    if (this.#state === 'handshaking' && this.#engine.isEstablished()) this.#authenticate(nowMs)
+    if (this.state === 'handshaking' && this.#engine.isEstablished()) this.#authenticate(nowMs)
     if (hasReceived) {
       this.#keepAlive?.arrived(nowMs)
       this.#flow.read(nowMs)
     }
     this.#hasReceived = false
     let isComplete = true
-    const readBefore = this.#streams.readBytes
+    const readBefore = this.streams.readBytes
     if (this.#isUp()) {
-      isComplete = this.#streams.read()
-      this.#streams.settle()
+      isComplete = this.streams.read()
+      this.streams.settle()
     }
     if (this.#endedByEngine(isComplete) || this.#isOverLimit()) return
-    const hasInput = this.#streams.readBytes > readBefore
+    const hasInput = this.streams.readBytes > readBefore
     if (hasInput && hasReceived) this.#readMs = nowMs
     // The first response completes a session's handshake, and CONFIRM and RESUME then share one packet.
     if (hasInput && readBefore === 0 && this.role === 'dialer') return this.#schedule()
-    const { bufferedBytes } = this.#streams
-    const mayWait = this.#state === 'open' && isComplete && bufferedBytes === 0
+    const { bufferedBytes } = this.streams
+    const mayWait = this.state === 'open' && isComplete && bufferedBytes === 0
     if (mayWait && this.#ack.waits(hasInput, nowMs)) return this.#setDeadline()
     if (isHeld || this.#hold.starts(hasInput, bufferedBytes, connections)) return this.#schedule()
     if (this.#isUp()) {
       this.#flow.step(nowMs)
       // Write only when the engine has no unsent bytes; otherwise they would pile up in the engine.
-      const isWritten = this.#flow.isEmpty && this.#streams.write(this.#flow.writeBudgetBytes)
+      const isWritten = this.#flow.isEmpty && this.streams.write(this.#flow.writeBudgetBytes)
       isComplete = isComplete && isWritten
     }
     const { sentPackets } = this.#meter
     this.#flow.flush(nowMs)
     this.#ack.flushed(this.#meter.sentPackets > sentPackets, nowMs)
-    if (this.#state === 'closing') this.#closeStep(nowMs)
+    if (this.state === 'closing') this.#closeStep(nowMs)
     if (this.#endedByEngine(isComplete)) return
     if (!isComplete || !this.#flow.isEmpty) this.#schedule()
     this.#setDeadline()
   }
 
   #isUp(): boolean {
-    return this.#state === 'open' || this.#state === 'closing'
+    return this.state === 'open' || this.state === 'closing'
   }
 
   /** Closes the connection at `unreadBytesMax` or `keyPacketsMax`. Returns true if it is now closed. */
@@ -387,14 +338,14 @@ export class QuicConnection implements Connection, Timed {
     const { unreadBytesMax, keyPacketsMax } = this.#shared.settings
     if (this.#unread.exceeds(unreadBytesMax)) {
       this.#terminate(unreadOverflow(this.#peerLabel, unreadBytesMax))
-    } else if (this.#meter.sentPackets >= keyPacketsMax && this.#state === 'open') {
+    } else if (this.#meter.sentPackets >= keyPacketsMax && this.state === 'open') {
       void this.#closeGracefully(keysUsedUp(this.#peerLabel, keyPacketsMax))
     }
-    return this.#state === 'closed'
+    return this.state === 'closed'
   }
 
   #setDeadline(): void {
-    if (this.#state === 'closed') return
+    if (this.state === 'closed') return
     const { scheduler, timers } = this.#shared
     const engineMs = this.#engine.timeout()
     // The engine rounds down, so add a millisecond to keep the timer from firing early.
@@ -411,7 +362,7 @@ export class QuicConnection implements Connection, Timed {
   }
 
   #schedule(): void {
-    if (!this.isScheduled && this.#state !== 'closed') this.#shared.schedule(this)
+    if (!this.isScheduled && this.state !== 'closed') this.#shared.schedule(this)
   }
 
   #scheduleOutput(): void {
@@ -424,7 +375,7 @@ export class QuicConnection implements Connection, Timed {
     // A peer that rejected our certificate has closed with a TLS alert.
     if (this.#engine.peerError()?.isApp === false) return
     try {
-      this.#peer = checkPeer(this.#engine, {
+      this.identity = checkPeer(this.#engine, {
         verifyPeer,
         protocol,
         expect: this.#expect,
@@ -437,12 +388,12 @@ export class QuicConnection implements Connection, Timed {
     }
     const peerIdleMs = this.#meter.counters.peerMaxIdleTimeout
     if (peerIdleMs > 0) this.#negotiatedIdleMs = Math.min(peerIdleMs, settings.idleTimeoutMs)
-    this.#state = 'open'
+    this.state = 'open'
     const times = { keepAliveMs: settings.keepAliveMs, idleTimeoutMs: this.#negotiatedIdleMs }
     this.#keepAlive = new KeepAlive(times, this.role, nowMs)
     this.#scheduleKeepAlive(this.#keepAlive, nowMs)
     this.#flow.open()
-    this.#streams.deliver(opened, this as QuicConnection)
+    this.streams.deliver(opened, this as QuicConnection)
   }
 
   #scheduleKeepAlive(keepAlive: KeepAlive, nowMs: number): void {
@@ -465,17 +416,10 @@ export class QuicConnection implements Connection, Timed {
       ? keepAlive.pollShared(nowMs, Math.max(idleInMs, this.#engine.timeout() ?? 0))
       : keepAlive.poll(nowMs, this.#meter.hasHeardPeer())
     this.#scheduleKeepAlive(keepAlive, nowMs)
-    this.#streams.probeHalfClosed()
-    if (isDue) this.#sendKeepAlive()
-  }
-
-  #sendKeepAlive(): void {
-    try {
-      this.#engine.sendAckEliciting()
-      this.#scheduleOutput()
-    } catch (error) {
-      this.failed(error)
-    }
+    this.streams.probeHalfClosed()
+    if (!isDue) return
+    this.#engine.sendAckEliciting()
+    this.#scheduleOutput()
   }
 
   #closeGracefully(end: LocalClose): Promise<void> {
@@ -484,11 +428,12 @@ export class QuicConnection implements Connection, Timed {
     const { scheduler, settings } = this.#shared
     const deadlineMs = scheduler.nowMs() + settings.closeTimeoutMs
     const idleTimeoutMs = this.#negotiatedIdleMs
-    const { done } = this.#ending.begin(end, { deadlineMs, idleTimeoutMs })
-    if (this.#state === 'handshaking') this.#terminate(end)
-    else if (this.#state === 'open') {
-      this.#state = 'closing'
-      this.#streams.acceptsWrites = false
+    const done = this.closed.then(() => undefined)
+    this.#ending.begin(end, { done, deadlineMs, idleTimeoutMs })
+    if (this.state === 'handshaking') this.#terminate(end)
+    else if (this.state === 'open') {
+      this.state = 'closing'
+      this.streams.acceptsWrites = false
       this.#schedule()
     }
     return done
@@ -497,14 +442,14 @@ export class QuicConnection implements Connection, Timed {
   #closeStep(nowMs: number): void {
     const closing = this.#ending.graceful
     if (closing === null) return
-    const step = closing.step(nowMs, this.#flow.isEmpty && this.#streams.isFlushed)
+    const step = closing.step(nowMs, this.#flow.isEmpty && this.streams.isFlushed)
     if (step === 'ask') this.#flow.flush(nowMs)
     if (step === 'over') this.#terminate(closing.end)
   }
 
   /** True when the engine has closed because of the peer, a protocol error or the idle timeout. */
   #endedByEngine(isReadComplete: boolean): boolean {
-    if (this.#state === 'closed') return true
+    if (this.state === 'closed') return true
     const failure = this.#engine.localError()
     const isOver = this.#engine.isDraining() || this.#engine.isClosed()
     if (!isOver && failure === null) return false
@@ -534,7 +479,7 @@ export class QuicConnection implements Connection, Timed {
 
   /** Closes from this end, notifies the peer, and lingers briefly to resend the close. */
   #terminate(end: LocalClose): void {
-    const isRefusal = this.#state === 'handshaking' && !end.app
+    const isRefusal = this.state === 'handshaking' && !end.app
     const nextMs = this.#ending.notifyPeer(end, isRefusal, this.#shared.scheduler.nowMs())
     this.#finish({ code: end.code, reason: end.reason, remote: false, error: end.error })
     this.#linger(nextMs)
@@ -547,12 +492,12 @@ export class QuicConnection implements Connection, Timed {
   }
 
   #finish(reason: CloseReason): void {
-    this.#state = 'closed'
+    this.state = 'closed'
     this.deadlineMs = Number.POSITIVE_INFINITY
     this.#keepAliveTimer?.cancel()
     this.#pings.close(lostBeforeAnswer(this.#peerLabel))
-    this.#streams.destroyAll(reason.code)
+    this.streams.destroyAll(reason.code)
     this.#shared.closed(this, reason)
-    this.#ending.finish(reason)
+    this.reportClosed(reason)
   }
 }

@@ -6,10 +6,10 @@ import {
   type TimerHandle,
 } from '@nodosum/kernel'
 import type { TableSizes } from '@nodosum/kernel/internal'
+import { sourceOf } from '@nodosum/kernel/internal'
 import { Admission, type Occupancy, type RefusedBy } from '../core/admission.ts'
 import { leastRecentlyUsed } from '../core/least-recently-used.ts'
 import { refusalCodes } from '../core/refusal-codes.ts'
-import { sourceOf } from '../core/source-address.ts'
 import type { PoolSettings } from '../options.ts'
 import { refusalText } from './pool-errors.ts'
 import type { PoolCounters } from './pool-snapshot.ts'

@@ -6,19 +6,17 @@ import {
   type Logger,
   NodosumError,
 } from '@nodosum/kernel'
-import { type ConnectionSnapshot, formatHostPort, type TableSizes } from '@nodosum/kernel/internal'
+import {
+  type BaseConnection,
+  type ConnectionSnapshot,
+  formatHostPort,
+  type TableSizes,
+} from '@nodosum/kernel/internal'
 import { isAddressReused } from '../core/identify-peer.ts'
 import { cancelled } from './pool-errors.ts'
 
-interface EndpointConnection extends Connection {
-  readonly isHandshaking: boolean
-  /** Null once the connection has closed. */
-  snapshot(): ConnectionSnapshot | null
-  countTables(tables: TableSizes): void
-}
-
 /** Base of the QUIC and HTTP/2 transports: tracks connections and dials, and logs their outcome. */
-export abstract class BaseEndpoint<C extends EndpointConnection> {
+export abstract class BaseEndpoint<C extends BaseConnection & Connection> {
   protected abstract readonly counters: Record<'dialed' | 'established' | 'refusedIdentity', number>
   protected readonly live: Set<C> = new Set()
   protected closing: Promise<void> | null = null

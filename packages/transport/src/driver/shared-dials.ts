@@ -8,13 +8,12 @@ import {
   type TimerHandle,
 } from '@nodosum/kernel'
 import type { PeerBreakers } from '@nodosum/kernel/breaker'
-import { afterListening, notNeeded, TokenBucket } from '@nodosum/kernel/internal'
+import { afterListening, notNeeded, sleep, TokenBucket } from '@nodosum/kernel/internal'
 import { DialQueue, type QueuedTask } from '../adapters/dial-queue.ts'
 import { DialLimit, quickMs } from '../core/dial-limit.ts'
 import { dialOrder } from '../core/dial-order.ts'
 import type { DialRoute } from '../core/dial-plan.ts'
 import type { PoolSettings } from '../options.ts'
-import { abortableSleep } from './abortable-sleep.ts'
 import type { DialBreaker } from './dial-breaker.ts'
 import { cancelled, dialsFull, shutDown } from './pool-errors.ts'
 
@@ -284,7 +283,7 @@ export class SharedDials {
     const { signal } = attempt.abort
     while (!this.#rate.tryTake(scheduler.nowMs())) {
       const waitMs = this.#rate.msUntil(scheduler.nowMs())
-      await abortableSleep(scheduler, waitMs, signal)
+      await sleep(scheduler, waitMs, signal)
       if (signal.aborted) throw cancelled(attempt.peer)
     }
     await attempt.previous
