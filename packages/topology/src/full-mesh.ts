@@ -1,7 +1,5 @@
-import type { NodeId, Random, Scheduler } from '@nodosum/kernel'
+import type { NodeId, Random, Scheduler, TimerHandle } from '@nodosum/kernel'
 import type { MemberSource } from '@nodosum/kernel/internal'
-import { ConnectAhead } from './driver/connect-ahead.ts'
-import { DialDirection } from './driver/dial-direction.ts'
 import type { TopologyOptions } from './options.ts'
 
 interface FullMeshDependencies {
@@ -75,5 +73,147 @@ export class FullMesh {
   close(): void {
     this.#ahead.close()
     this.#direction.close()
+  }
+}
+
+interface ConnectAheadDependencies {
+  /** Whether a session with this member should still be opened. */
+  readonly isWanted: (peer: NodeId) => boolean
+  /** Opens a session. Never rejects. */
+  readonly open: (peer: NodeId) => Promise<void>
+  readonly scheduler: Scheduler
+}
+
+/** More would fill the pool's dial queue, in which the dial of a call would then wait behind them. */
+const concurrentDials = 2
+
+/** A dial that takes this long lets the next one start, because its peer may be paused. */
+const overdueMs = 1_000
+
+/** The pause before a failed dial is repeated. One repeat passes a peer's brief refusal, and costs a blocked pair little. */
+const repeatAfterMs = 2_000
+
+/** Opens sessions in the background, so that the first call to a member does not wait for a handshake. */
+export class ConnectAhead {
+  readonly #deps: ConnectAheadDependencies
+  /** The members to dial, and whether that dial is a repeat. */
+  readonly #waiting = new Map<NodeId, boolean>()
+  readonly #running = new Set<TimerHandle>()
+  readonly #repeats = new Map<NodeId, TimerHandle>()
+  #isClosed = false
+
+  constructor(deps: ConnectAheadDependencies) {
+    this.#deps = deps
+  }
+
+  add(peer: NodeId): void {
+    this.#enqueue(peer, false)
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#waiting.clear()
+    for (const timer of [...this.#running, ...this.#repeats.values()]) timer.cancel()
+  }
+
+  #enqueue(peer: NodeId, isRepeat: boolean): void {
+    if (this.#isClosed || !this.#deps.isWanted(peer)) return
+    this.#waiting.set(peer, isRepeat)
+    this.#startDials()
+  }
+
+  /** Each change of the view adds all members again, but no change may follow the dials of the last one to join. */
+  #repeatIfFailed(peer: NodeId): void {
+    if (this.#isClosed || this.#repeats.has(peer) || !this.#deps.isWanted(peer)) return
+    const timer = this.#deps.scheduler.after(repeatAfterMs, () => {
+      this.#repeats.delete(peer)
+      this.#enqueue(peer, true)
+    })
+    this.#repeats.set(peer, timer)
+  }
+
+  #startDials(): void {
+    const { isWanted, open, scheduler } = this.#deps
+    for (const [peer, isRepeat] of this.#waiting) {
+      if (this.#running.size === concurrentDials) return
+      this.#waiting.delete(peer)
+      if (!isWanted(peer)) continue
+      const release = (): void => {
+        timer.cancel()
+        if (this.#running.delete(timer)) this.#startDials()
+      }
+      const timer = scheduler.after(overdueMs, release)
+      this.#running.add(timer)
+      void open(peer).then(() => {
+        release()
+        if (!isRepeat) this.#repeatIfFailed(peer)
+      })
+    }
+  }
+}
+
+/** Up to this many members, a new one can answer the dials of all others at once. */
+const smallClusterMax = 32
+
+/** Members that appear within this time of the first one were most likely there before this node. */
+const arrivalMs = 10_000
+
+/** How long a new member has to dial by itself. Its options may keep it from connecting ahead. */
+const newcomerMs = 30_000
+
+interface DialDirectionDependencies {
+  readonly self: NodeId
+  readonly size: () => number
+  /** Called when this node no longer leaves the dial to a new member. */
+  readonly onWaited: (peer: NodeId) => void
+  readonly scheduler: Scheduler
+}
+
+/**
+ * Decides which end of a pair connects ahead. That is the lower id, except that a new member of a large cluster dials
+ * all others at its own pace. If they dialed it at once, their handshakes would time out while it is short of CPU time.
+ */
+export class DialDirection {
+  readonly #deps: DialDirectionDependencies
+  readonly #earlier = new Set<NodeId>()
+  readonly #newcomers = new Map<NodeId, TimerHandle>()
+  #arrivedMs: number | null = null
+  #isClosed = false
+
+  constructor(deps: DialDirectionDependencies) {
+    this.#deps = deps
+  }
+
+  dials(peer: NodeId): boolean {
+    const { self, size } = this.#deps
+    if (size() <= smallClusterMax) return self < peer
+    return this.#earlier.has(peer) || (self < peer && !this.#newcomers.has(peer))
+  }
+
+  /** Call this when a member has joined or restarted. */
+  appeared(peer: NodeId): void {
+    const { self, size, onWaited, scheduler } = this.#deps
+    if (peer === self || this.#isClosed) return
+    this.forget(peer)
+    this.#arrivedMs ??= scheduler.nowMs()
+    if (scheduler.nowMs() - this.#arrivedMs < arrivalMs) this.#earlier.add(peer)
+    else if (size() > smallClusterMax && self < peer) {
+      const timer = scheduler.after(newcomerMs, () => {
+        this.#newcomers.delete(peer)
+        onWaited(peer)
+      })
+      this.#newcomers.set(peer, timer)
+    }
+  }
+
+  forget(peer: NodeId): void {
+    this.#earlier.delete(peer)
+    this.#newcomers.get(peer)?.cancel()
+    this.#newcomers.delete(peer)
+  }
+
+  close(): void {
+    this.#isClosed = true
+    for (const peer of [...this.#newcomers.keys()]) this.forget(peer)
   }
 }

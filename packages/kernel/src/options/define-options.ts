@@ -1,11 +1,11 @@
 import { z } from 'zod'
+import { isPlainObject } from '../core/any-realm.ts'
+import { invariant } from '../core/invariant.ts'
 import { NodosumError } from '../core/nodosum-error.ts'
-import { freezeParsed } from './freeze-parsed.ts'
 import { describeProblems } from './option-problems.ts'
 import { type OptionReference, referenceOf } from './option-reference.ts'
 import { parseInEnglish } from './parse-in-english.ts'
 import type { SchemaNode } from './schema-node.ts'
-import { assertStrict } from './strictness.ts'
 
 /** Maximum number of problems listed in one error. */
 export const problemsMax = 100
@@ -87,4 +87,70 @@ function invalid(name: string, problems: readonly string[]): NodosumError {
     `The options of ${name} have ${count}:\n${listed.map((line) => `  - ${line}`).join('\n')}`,
     { details: { options: name, problems: listed } },
   )
+}
+
+/**
+ * Deep-freezes the objects that parsing created. Class instances and values passed through unchanged belong
+ * to the caller and are left alone.
+ */
+function freezeParsed<T>(parsed: T, given: unknown): T {
+  if (!isContainer(parsed) || parsed === given || Object.isFrozen(parsed)) return parsed
+  Object.freeze(parsed)
+  const source = isContainer(given) ? given : {}
+  for (const key of Object.keys(parsed)) freezeParsed(parsed[key], source[key])
+  return parsed
+}
+
+function isContainer(value: unknown): value is Record<string, unknown> {
+  return Array.isArray(value) || isPlainObject(value)
+}
+
+type AnySchema = z.ZodType
+
+interface Definition {
+  readonly type: string
+  readonly shape?: Readonly<Record<string, AnySchema>>
+  readonly catchall?: AnySchema
+  readonly innerType?: AnySchema
+  readonly element?: AnySchema
+  readonly valueType?: AnySchema
+  readonly items?: readonly AnySchema[]
+  readonly options?: readonly AnySchema[]
+  readonly left?: AnySchema
+  readonly right?: AnySchema
+  readonly in?: AnySchema
+}
+
+/**
+ * Asserts that no object in the schema drops unknown keys, which would hide a mistyped option. Objects that
+ * accept any key (`z.looseObject`, `catchall`) are fine.
+ */
+function assertStrict(schema: AnySchema, seen: Set<AnySchema> = new Set()): void {
+  if (seen.has(schema)) return
+  seen.add(schema)
+  const definition = schema.def as unknown as Definition
+  if (definition.type === 'object') {
+    invariant(
+      definition.catchall !== undefined,
+      'An object in an option schema ignores unknown keys: use z.strictObject.',
+    )
+  }
+  for (const child of childrenOf(definition)) assertStrict(child, seen)
+}
+
+function childrenOf(definition: Definition): readonly AnySchema[] {
+  const singles = [
+    definition.innerType,
+    definition.element,
+    definition.valueType,
+    definition.left,
+    definition.right,
+    definition.in,
+  ]
+  return [
+    ...singles.filter((child) => child !== undefined),
+    ...Object.values(definition.shape ?? {}),
+    ...(definition.items ?? []),
+    ...(definition.options ?? []),
+  ]
 }

@@ -18,7 +18,6 @@ import { isDown, type Member } from '../core/member.ts'
 import type { MembershipOptions } from '../options.ts'
 import type { Discovery } from '../ports.ts'
 import { explainPendingJoin } from './join-errors.ts'
-import { joinSample } from './join-sample.ts'
 
 /** Delay before the first warning about a pending join. It doubles after each warning. */
 const firstReportMs = 5_000
@@ -149,4 +148,24 @@ export class NodeSearch {
       this.#scheduleWarning(2 * afterMs)
     })
   }
+}
+
+/** Maximum number of addresses contacted per round, even if discovery returns more. */
+const joinSampleMax = 3
+
+/**
+ * Picks a few random addresses to send join requests to, excluding known members. This keeps nodes that start
+ * together from all contacting every member of a large cluster. Each round picks a new sample.
+ */
+export function joinSample(
+  addresses: readonly PacketAddress[],
+  members: readonly Member[],
+  random: Pick<Random, 'shuffle'>,
+): readonly PacketAddress[] {
+  const present = members.filter(({ state }) => !isDown(state))
+  const known = new Set(
+    present.flatMap((member) => member.addresses.map(({ host, udpPort }) => `${host} ${udpPort}`)),
+  )
+  const strangers = addresses.filter(({ host, port }) => !known.has(`${host} ${port}`))
+  return random.shuffle(strangers).slice(0, joinSampleMax)
 }

@@ -1,7 +1,6 @@
-import type { Scheduler, TimerHandle } from '@nodosum/kernel'
+import type { Clock, Scheduler, TimerHandle } from '@nodosum/kernel'
 import { loopMeterOf } from '@nodosum/kernel/internal'
 import type { MembershipCore } from '../core/membership-core.ts'
-import { SuspendDetector } from './suspend-detector.ts'
 
 /** Ticks the core at its deadlines, and tells it when the process was stalled or the machine suspended. */
 export class ProtocolTimer {
@@ -55,5 +54,28 @@ export class ProtocolTimer {
       this.#onTick()
       this.#scheduler.alignCoarse?.()
     })
+  }
+}
+
+/** Minimum wall clock jump that counts as a system suspend rather than a clock adjustment. */
+const sleepMinMs = 5_000
+
+/** Detects a system suspend: the monotonic clock pauses while the wall clock keeps running. */
+class SuspendDetector {
+  readonly #clock: Clock
+  /** The offset of the wall clock from the monotonic clock. */
+  #aheadMs: number
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+    this.#aheadMs = clock.wallMs() - clock.nowMs()
+  }
+
+  /** Returns how long the machine was suspended since the last call, in milliseconds. */
+  sleptMs(): number {
+    const aheadMs = this.#clock.wallMs() - this.#clock.nowMs()
+    const sleptMs = aheadMs - this.#aheadMs
+    this.#aheadMs = aheadMs
+    return sleptMs >= sleepMinMs ? sleptMs : 0
   }
 }

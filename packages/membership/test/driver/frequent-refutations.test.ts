@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { FrequentRefutations } from '../../src/driver/frequent-refutations.ts'
+import { FrequentRefutations } from '../../src/driver/membership-diagnostics.ts'
 
 describe('a running node that is frequently suspected', () => {
   it('gets a warning at the fifth refutation within a minute, and again after ten minutes', () => {

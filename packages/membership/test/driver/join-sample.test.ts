@@ -1,7 +1,7 @@
 import { newBootId, parseNodeId, seededRandom } from '@nodosum/kernel'
 import { describe, expect, it } from 'vitest'
 import type { Member, MemberState } from '../../src/core/member.ts'
-import { joinSample } from '../../src/driver/join-sample.ts'
+import { joinSample } from '../../src/driver/node-search.ts'
 
 const random = seededRandom('join sample')
 const found = Array.from({ length: 100 }, (_, at) => ({ host: `10.0.0.${at}`, port: 1 }))

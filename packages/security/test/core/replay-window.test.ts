@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { ReplayWindow, replayWindowBits } from '../../src/core/replay-window.ts'
+import { ReplayWindow, replayWindowBits } from '../../src/core/sender-cache.ts'
 
 class ModelOf {
   readonly marked = new Set<number>()

@@ -1,7 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { ReplayWindow } from '../../src/core/replay-window.ts'
-import { evictedPerSender, SenderCache } from '../../src/core/sender-cache.ts'
+import { evictedPerSender, ReplayWindow, SenderCache } from '../../src/core/sender-cache.ts'
 
 /** Processes an authenticated packet as a receiver does. */
 function take(memory: SenderCache<string>, sender: string, counter: number): boolean {

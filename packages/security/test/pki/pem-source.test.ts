@@ -3,8 +3,12 @@ import { join } from 'node:path'
 import { parseClusterName } from '@nodosum/kernel'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { requireAbilities } from '../../../../tools/test-support/src/system-programs.ts'
-import { type IdentitySource, loadIdentity } from '../../src/pki/load-identity.ts'
-import { pemFileBytesMax, readPemSource } from '../../src/pki/pem-source.ts'
+import {
+  type IdentitySource,
+  loadIdentity,
+  pemFileBytesMax,
+  readPemSource,
+} from '../../src/pki/load-identity.ts'
 import { type Issued, issue, nowMs, shopUri } from '../certificates.ts'
 import { errorOf } from '../errors.ts'
 import { temporaryDirectory } from '../temporary-directory.ts'

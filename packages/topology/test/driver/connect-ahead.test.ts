@@ -1,7 +1,7 @@
 import { type NodeId, parseNodeId } from '@nodosum/kernel'
 import { simulatedScheduler } from '@nodosum/testkit'
 import { expect, it } from 'vitest'
-import { ConnectAhead } from '../../src/driver/connect-ahead.ts'
+import { ConnectAhead } from '../../src/full-mesh.ts'
 
 it('dials two members at a time, passes paused ones after a second, and skips those that no longer need it', async () => {
   const scheduler = simulatedScheduler()

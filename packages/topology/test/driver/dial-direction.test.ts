@@ -1,7 +1,7 @@
 import { parseNodeId } from '@nodosum/kernel'
 import { simulatedScheduler } from '@nodosum/testkit'
 import { expect, it } from 'vitest'
-import { DialDirection } from '../../src/driver/dial-direction.ts'
+import { DialDirection } from '../../src/full-mesh.ts'
 
 const [a, b, y, z] = [parseNodeId('a'), parseNodeId('b'), parseNodeId('y'), parseNodeId('z')]
 

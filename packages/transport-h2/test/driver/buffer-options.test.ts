@@ -1,6 +1,6 @@
 import { Duplex } from 'node:stream'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { StreamSocket } from '../../src/adapters/stream-socket.ts'
+import { StreamSocket } from '../../src/adapters/stream-network.ts'
 import { createH2OverStreams } from '../../src/index.ts'
 import { collect, first, pair, readIdentity, until } from '../nodes.ts'
 

@@ -6,6 +6,7 @@
  * work around the engine's bugs ourselves; DUTIES.md lists them.
  */
 
+import { X509Certificate } from 'node:crypto'
 import { isError, NodosumError } from '@nodosum/kernel'
 import type { TransportCredentials } from '@nodosum/transport'
 import { checkCredentials, leadsToAuthority } from '@nodosum/transport/internal'
@@ -18,7 +19,6 @@ import type {
   RetryOptions,
 } from '../ports.ts'
 import { isModuleNotFound, requireNative } from './require-native.ts'
-import { hasRootlessIntermediate } from './rootless-intermediate.ts'
 
 /** The options that go into the engine's configuration. */
 export interface EngineSettings {
@@ -299,4 +299,17 @@ class QuicheEngine implements Engine {
     config.enablePacing(false)
     config.enableDgram(true, datagramQueue, datagramQueue)
   }
+}
+
+const pemCertificate = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g
+
+/**
+ * Whether the bundle contains an intermediate CA without its issuer, as cert-manager's `ca.crt` does.
+ * BoringSSL only accepts chains that end in a root.
+ */
+function hasRootlessIntermediate(caPem: string): boolean {
+  const authorities = (caPem.match(pemCertificate) ?? []).map((pem) => new X509Certificate(pem))
+  return authorities.some(
+    (authority) => !authorities.some((issuer) => authority.checkIssued(issuer)),
+  )
 }

@@ -1,7 +1,7 @@
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { dropsIn, systemDrops } from '../../src/adapters/system-drops.ts'
+import { dropsIn, systemDrops } from '../../src/adapters/udp-port.ts'
 import { bindUdpPort } from '../../src/index.ts'
 
 const table = `   sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode ref pointer drops
