@@ -1,4 +1,4 @@
-import { type ApplicationId, type NodeId, NodosumError } from '@nodosum/kernel'
+import { type ApplicationId, NodosumError } from '@nodosum/kernel'
 import { BoundedMap, parseStreamName, type TableSizes } from '@nodosum/kernel/internal'
 import { checkFunction } from '@nodosum/kernel/options/internal'
 import { checkLane, checkRequest } from '../base/call-checks.ts'
@@ -168,6 +168,11 @@ export class Application extends Lane {
     return lane
   }
 
+  /** This lane and the named ones. @internal */
+  get lanes(): Lane[] {
+    return [this, ...this.#lanes.values()]
+  }
+
   override toString(): string {
     return `Application { id: '${this.id}' }`
   }
@@ -176,37 +181,6 @@ export class Application extends Lane {
     super.countTables(tables)
     tables.add('named_lanes', this.#lanes)
     for (const lane of this.#lanes.values()) lane.countTables(tables)
-  }
-
-  override sessionLost(peer: NodeId): void {
-    super.sessionLost(peer)
-    for (const lane of this.#lanes.values()) lane.sessionLost(peer)
-  }
-
-  override memberAppeared(peer: NodeId): void {
-    super.memberAppeared(peer)
-    for (const lane of this.#lanes.values()) lane.memberAppeared(peer)
-  }
-
-  override memberDraining(peer: NodeId): void {
-    super.memberDraining(peer)
-    for (const lane of this.#lanes.values()) lane.memberDraining(peer)
-  }
-
-  /** @internal */
-  override memberForgotten(peer: NodeId): void {
-    super.memberForgotten(peer)
-    for (const lane of this.#lanes.values()) lane.memberForgotten(peer)
-  }
-
-  override flushAll(error: NodosumError): void {
-    super.flushAll(error)
-    for (const lane of this.#lanes.values()) lane.flushAll(error)
-  }
-
-  override closeAll(error: NodosumError): void {
-    super.closeAll(error)
-    for (const lane of this.#lanes.values()) lane.closeAll(error)
   }
 }
 

@@ -340,7 +340,7 @@ export class MessagingService {
    */
   memberAppeared(peer: NodeId): void {
     for (const { application, handlers } of this.#applications.values()) {
-      application.memberAppeared(peer)
+      for (const lane of application.lanes) lane.memberAppeared(peer)
       handlers.policy.forgetRoutes(peer)
     }
     this.#environment.missing.prune()
@@ -349,7 +349,8 @@ export class MessagingService {
 
   /** Call this when a member is draining, so that it is notified of missed broadcasts if it returns. */
   memberDraining(peer: NodeId): void {
-    for (const { application } of this.#applications.values()) application.memberDraining(peer)
+    for (const { application } of this.#applications.values())
+      for (const lane of application.lanes) lane.memberDraining(peer)
     this.guests.memberChanged({ kind: 'draining', node: peer })
   }
 
@@ -360,9 +361,11 @@ export class MessagingService {
     for (const { application, handlers } of this.#applications.all) {
       handlers.policy.breakers.delete(peer)
       handlers.policy.forgetRoutes(peer)
-      // This moves the sends that still wait for its session.
-      application.memberDraining(peer)
-      if (!isListed) application.memberForgotten(peer)
+      for (const lane of application.lanes) {
+        // This moves the sends that still wait for its session.
+        lane.memberDraining(peer)
+        if (!isListed) lane.memberForgotten(peer)
+      }
     }
     this.guests.memberChanged({ kind: 'gone', node: peer })
   }
@@ -571,7 +574,8 @@ export class MessagingService {
   #sessionLost(peer: NodeId): void {
     this.#environment.scheduler.immediate(() => {
       if (this.shutdown.isClosing) return
-      for (const { application } of this.#applications.all) application.sessionLost(peer)
+      for (const { application } of this.#applications.all)
+        for (const lane of application.lanes) lane.sessionLost(peer)
       this.guests.memberChanged({ kind: 'sessionLost', node: peer })
     })
   }

@@ -175,7 +175,7 @@ export class Shutdown {
     waits.close(error)
     peers?.close()
     for (const { application, handlers } of this.#applications.all) {
-      application.flushAll(error)
+      for (const lane of application.lanes) lane.flushAll(error)
       handlers.policy.breakers.close()
     }
     return this.#closing
@@ -229,7 +229,7 @@ export class Shutdown {
     this.#links.refuseAll()
     for (const { application, handlers } of this.#applications.all) {
       handlers.draining = true
-      application.closeAll(error)
+      for (const lane of application.lanes) lane.closeAll(error)
     }
   }
 }
