@@ -22,7 +22,6 @@ interface Slot {
  * older one. Each update is sent a limited number of times: highest priority first, then least sent first.
  */
 export class Dissemination {
-  #size = 0
   readonly #max: number
   readonly #waiting: number[] = priorities.map(() => 0)
   readonly #slots = new Map<string, Slot>()
@@ -34,7 +33,7 @@ export class Dissemination {
   }
 
   get size(): number {
-    return this.#size
+    return this.#slots.size
   }
 
   waiting(priority: Priority): number {
@@ -50,7 +49,8 @@ export class Dissemination {
     const key = `${kind}:${subject}`
     const before = this.#slots.get(key)
     if (before !== undefined) this.#end(before)
-    else if (this.#size >= this.#max && !this.#evict(priorities.indexOf(priority))) return false
+    else if (this.#slots.size >= this.#max && !this.#evict(priorities.indexOf(priority)))
+      return false
     const slot = { key, bytes, priority: priorities.indexOf(priority), sent: 0, live: true }
     this.#slots.set(key, slot)
     this.#count(slot, 1)
@@ -70,7 +70,7 @@ export class Dissemination {
    * @param limit the retransmit limit
    */
   take(limit: number, offer: (bytes: Uint8Array) => boolean): void {
-    if (this.#size === 0) return
+    if (this.#slots.size === 0) return
     let misses = 0
     const taken: Slot[] = []
     for (const queue of this.#queues) {
@@ -113,7 +113,6 @@ export class Dissemination {
   }
 
   #count({ priority }: Slot, by: 1 | -1): void {
-    this.#size += by
     this.#waiting[priority] = (this.#waiting[priority] as number) + by
   }
 

@@ -6,10 +6,9 @@ import type { PacketAddress } from './effects.ts'
 import type { Entry } from './entry.ts'
 import { IndirectProbes, refusedBootTag } from './indirect-probes.ts'
 import type { Liveness } from './liveness.ts'
-import { isDown } from './member.ts'
+import { addressOf, isDown, isTrusted } from './member.ts'
 import type { MemberUpdates } from './member-updates.ts'
 import type { NodeState } from './node-state.ts'
-import { addressOf } from './packet-queue.ts'
 import type { PortChecks } from './port-checks.ts'
 import { ProbeCycle } from './probe-cycle.ts'
 import { SentPings } from './sent-pings.ts'
@@ -467,9 +466,4 @@ export class FailureDetector {
   #timeoutMs(): number {
     return this.#state.options.probeTimeoutMs * this.#state.health.multiplier
   }
-}
-
-/** Whether the member is neither suspect nor gone. */
-function isTrusted({ state }: Entry): boolean {
-  return state === 'alive' || state === 'draining'
 }

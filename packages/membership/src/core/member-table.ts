@@ -3,7 +3,7 @@ import { BoundedMap, type TableSizes } from '@nodosum/kernel/internal'
 import { newDeparture } from './departure.ts'
 import { Digest } from './digest.ts'
 import type { Entry } from './entry.ts'
-import { type Incarnation, isDown, isWildcardAddress } from './member.ts'
+import { type Incarnation, isDown, isTrusted, isWildcardAddress } from './member.ts'
 import { Ring } from './ring.ts'
 
 /** Maximum increase of an incarnation between two updates. No node restarts or refutes this often. */
@@ -103,8 +103,7 @@ export class MemberTable {
     if (isPresent) entry.departure = null
     else if (wasPresent || bootId !== entry.bootId)
       entry.departure = newDeparture(nowMs, entry.state === 'failed')
-    if (entry.state === 'alive' || entry.state === 'draining')
-      entry.wasDraining = entry.state === 'draining'
+    if (isTrusted(entry)) entry.wasDraining = entry.state === 'draining'
     const hashAfter = entry.digestHash()
     if (hash !== hashAfter) {
       this.digest.toggle(entry, hash ^ hashAfter)

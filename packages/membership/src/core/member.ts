@@ -1,4 +1,4 @@
-import type { BootId, NodeId } from '@nodosum/kernel'
+import type { BootId, HostPort, NodeId } from '@nodosum/kernel'
 
 /** `left` means a graceful leave, `failed` a detected failure. Such members stay listed for a while. */
 export type MemberState = 'alive' | 'suspect' | 'failed' | 'left' | 'draining'
@@ -66,6 +66,17 @@ export interface Appearance {
 /** Whether a member in this state has failed or left. */
 export function isDown(state: MemberState): boolean {
   return state === 'failed' || state === 'left'
+}
+
+/** Whether the member is neither suspect nor gone. */
+export function isTrusted({ state }: Pick<Member, 'state'>): boolean {
+  return state === 'alive' || state === 'draining'
+}
+
+/** Returns the UDP address of a member. */
+export function addressOf(member: Pick<Member, 'addresses'> | undefined): HostPort | undefined {
+  const first = member?.addresses[0]
+  return first === undefined ? undefined : { host: first.host, port: first.udpPort }
 }
 
 /**

@@ -34,27 +34,13 @@ export class Metadata {
 
   get tags(): Readonly<Record<string, string>> {
     if (this.entries.length === 0) return noTags
-    const tags: Record<string, string> = {}
-    for (const { kind, key, value } of this.#sorted()) {
-      if (kind !== 'tag' || value === null) continue
-      // Use defineProperty so that `__proto__` is treated as an ordinary key.
-      Object.defineProperty(tags, key, {
-        value,
-        enumerable: true,
-        configurable: true,
-        writable: true,
-      })
-    }
-    return tags
+    // Unlike an assignment, `fromEntries` treats `__proto__` as an ordinary key.
+    return Object.fromEntries(this.#pairs('tag'))
   }
 
   get applications(): readonly string[] {
     if (this.entries.length === 0) return noApplications
-    const found: string[] = []
-    for (const { kind, key, value } of this.#sorted()) {
-      if (kind === 'application' && value !== null) found.push(key)
-    }
-    return found
+    return this.#pairs('application').map(([key]) => key)
   }
 
   /** Returns the changes after a version, or all entries if that version is too old. */
@@ -99,8 +85,13 @@ export class Metadata {
     return new Metadata(run.to, ordered(byKey), run.from === 0 ? run.to : this.#floor)
   }
 
-  #sorted(): MetadataEntry[] {
-    return [...this.entries].sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0))
+  /** Returns the keys and values of one kind, without tombstones, sorted by key. */
+  #pairs(wanted: MetadataEntry['kind']): [key: string, value: string][] {
+    const pairs: [string, string][] = []
+    for (const { kind, key, value } of this.entries) {
+      if (kind === wanted && value !== null) pairs.push([key, value])
+    }
+    return pairs.sort(([a], [b]) => (a < b ? -1 : 1))
   }
 }
 

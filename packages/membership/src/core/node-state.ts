@@ -9,8 +9,9 @@ import { Dissemination, type Priority } from './dissemination.ts'
 import type { Effect, MembershipSnapshot } from './effects.ts'
 import type { Entry } from './entry.ts'
 import { LocalHealth } from './local-health.ts'
+import { addressOf } from './member.ts'
 import { MemberTable } from './member-table.ts'
-import { addressOf, PacketQueue } from './packet-queue.ts'
+import { PacketQueue } from './packet-queue.ts'
 import { ResponseDelays } from './response-delays.ts'
 import { Timers } from './timers.ts'
 
@@ -56,15 +57,7 @@ export class NodeState {
     this.table = new MemberTable(self, options.options.membersMax)
     this.delays = new ResponseDelays(self, options.options)
     this.broadcasts = new Dissemination(options.options.newsMax)
-    this.packetQueue = new PacketQueue({
-      cluster: options.cluster,
-      self,
-      protocol: options.protocol,
-      broadcasts: this.broadcasts,
-      table: this.table,
-      counters: this.counters,
-      answers: this.answers,
-    })
+    this.packetQueue = new PacketQueue(options.cluster, this)
     this.random = {
       targets: options.random.stream('targets'),
       jitter: options.random.stream('jitter'),

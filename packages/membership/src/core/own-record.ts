@@ -5,6 +5,7 @@ import type { PacketAddress } from './effects.ts'
 import type { Entry } from './entry.ts'
 import { bootTagOf } from './hash.ts'
 import {
+  addressOf,
   type Incarnation,
   isDown,
   isWildcardAddress,
@@ -142,14 +143,13 @@ export class OwnRecord {
   /** Handles a record with this node id and another boot id, from either a crashed or a live process. */
   #checkDuplicate(nowMs: number, record: RecordUpdate, bootTag: number): Response {
     const { self, packetQueue } = this.#state
-    const [first] = record.addresses
-    if (first === undefined || sameAddress(record.addresses, self.addresses)) {
+    const address = addressOf(record)
+    if (address === undefined || sameAddress(record.addresses, self.addresses)) {
       // The previous process used this address, so it must be dead. Peers keep its record until they see a
       // higher epoch, even if this node formed its own cluster before finding them.
       this.exceed(nowMs, record.epoch)
       return 'nothing'
     }
-    const address = { host: first.host, port: first.udpPort }
     if (packetQueue.formed) {
       // Only a newer process is a conflict: it took over the id while this node was absent.
       const replaced = record.epoch > self.epoch

@@ -1,4 +1,3 @@
-import type { NodeId } from '@nodosum/kernel'
 import type { PacketBody } from '../wire/packet.ts'
 import { PacketWriter } from '../wire/packet-codec.ts'
 import { commonVersion, type ProtocolRange } from '../wire/packet-versions.ts'
@@ -9,6 +8,7 @@ import { type Dissemination, retransmitLimit } from './dissemination.ts'
 import type { Effect, PacketAddress } from './effects.ts'
 import type { Entry } from './entry.ts'
 import { clusterTagsOf } from './hash.ts'
+import { addressOf } from './member.ts'
 import type { MemberTable } from './member-table.ts'
 
 /** Effects queued for `poll`. */
@@ -36,42 +36,30 @@ class EffectQueue {
 export type Recipient =
   Entry | (PacketAddress & { readonly version?: number; readonly isStranger?: boolean })
 
+interface PacketQueueDependencies {
+  readonly self: Entry
+  readonly protocol: ProtocolRange
+  readonly broadcasts: Dissemination
+  readonly table: MemberTable
+  readonly counters: MembershipCounters
+  readonly answers: AckRate
+}
+
 /** Builds outgoing packets and piggybacks gossip on them. */
 export class PacketQueue {
   readonly effects: EffectQueue = new EffectQueue()
   formed = false
   readonly #writer = new PacketWriter()
-  readonly #self: Entry
-  readonly #protocol: ProtocolRange
-  readonly #clusterHigh: number
-  readonly #clusterLow: number
-  readonly #broadcasts: Dissemination
-  readonly #table: MemberTable
-  readonly #counters: MembershipCounters
-  readonly #answers: AckRate
+  readonly #deps: PacketQueueDependencies
+  readonly #cluster: ReturnType<typeof clusterTagsOf>
 
-  constructor(options: {
-    cluster: string
-    self: Entry
-    protocol: ProtocolRange
-    broadcasts: Dissemination
-    table: MemberTable
-    counters: MembershipCounters
-    answers: AckRate
-  }) {
-    this.#answers = options.answers
-    const { clusterHigh, clusterLow } = clusterTagsOf(options.cluster)
-    this.#clusterHigh = clusterHigh
-    this.#clusterLow = clusterLow
-    this.#self = options.self
-    this.#protocol = options.protocol
-    this.#broadcasts = options.broadcasts
-    this.#table = options.table
-    this.#counters = options.counters
+  constructor(cluster: string, deps: PacketQueueDependencies) {
+    this.#cluster = clusterTagsOf(cluster)
+    this.#deps = deps
   }
 
   isOwnCluster(high: number, low: number): boolean {
-    return high === this.#clusterHigh && low === this.#clusterLow
+    return high === this.#cluster.clusterHigh && low === this.#cluster.clusterLow
   }
 
   /** Sends one packet with the updates in `first`, plus as much gossip as fits. */
@@ -80,8 +68,8 @@ export class PacketQueue {
     this.#start(to, body)
     for (const update of first) this.#writer.add(update)
     // Retransmit more often on a lossy network.
-    const limit = retransmitLimit(this.#table.size) * this.#answers.tries
-    this.#broadcasts.take(limit, (update) => this.#writer.add(update))
+    const limit = retransmitLimit(this.#deps.table.size) * this.#deps.answers.tries
+    this.#deps.broadcasts.take(limit, (update) => this.#writer.add(update))
     this.#finish(to)
   }
 
@@ -107,10 +95,10 @@ export class PacketQueue {
     this.#writer.start(
       {
         version: this.#versionFor(to),
-        clusterHigh: this.#clusterHigh,
-        clusterLow: this.#clusterLow,
-        from: this.#self.nodeId as NodeId,
-        fromBootTag: this.#self.bootTag,
+        clusterHigh: this.#cluster.clusterHigh,
+        clusterLow: this.#cluster.clusterLow,
+        from: this.#deps.self.nodeId,
+        fromBootTag: this.#deps.self.bootTag,
         formed: this.formed && !isStranger(to),
       },
       body,
@@ -121,8 +109,8 @@ export class PacketQueue {
     const address = 'nodeId' in to ? addressOf(to) : { host: to.host, port: to.port }
     if (address === undefined) return
     const bytes = this.#writer.finish()
-    this.#counters.packetsSent += 1
-    this.#counters.bytesSent += bytes.length
+    this.#deps.counters.packetsSent += 1
+    this.#deps.counters.bytesSent += bytes.length
     this.effects.push({ kind: 'send', to: address, bytes })
   }
 
@@ -131,8 +119,9 @@ export class PacketQueue {
    * version, because it is sent only packets that every version can read.
    */
   #versionFor(to: Recipient): number {
-    if (!('nodeId' in to)) return Math.min(to.version ?? this.#protocol.max, this.#protocol.max)
-    return commonVersion(this.#protocol, to.protocol) ?? this.#protocol.max
+    const { protocol } = this.#deps
+    if (!('nodeId' in to)) return Math.min(to.version ?? protocol.max, protocol.max)
+    return commonVersion(protocol, to.protocol) ?? protocol.max
   }
 }
 
@@ -143,10 +132,4 @@ function isExcluded(to: Recipient): boolean {
 /** Non-members must not receive the `formed` flag; otherwise they would assume that they have joined. */
 function isStranger(to: Recipient): boolean {
   return 'isStranger' in to && to.isStranger === true
-}
-
-/** Returns the UDP address of a member. */
-export function addressOf(entry: Entry): PacketAddress | undefined {
-  const first = entry.addresses[0]
-  return first === undefined ? undefined : { host: first.host, port: first.udpPort }
 }

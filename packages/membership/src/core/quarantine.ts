@@ -1,15 +1,12 @@
 import { backoffMs } from '@nodosum/kernel/internal'
+import type { MembershipOptions } from '../options.ts'
 import type { Entry } from './entry.ts'
 
 /** Quarantine durations, in milliseconds. */
-export interface QuarantineOptions {
-  /** How long a quarantined member must stay alive after returning before it is released. */
-  readonly quarantineMs: number
-  /** If above `quarantineMs`, the quarantine doubles with each further return, up to this limit. */
-  readonly quarantineMaxMs: number
-  /** A member's return count is reset after this long without a failure. */
-  readonly quarantineForgetMs: number
-}
+export type QuarantineOptions = Pick<
+  MembershipOptions,
+  'quarantineMs' | 'quarantineMaxMs' | 'quarantineForgetMs'
+>
 
 /** The state of this node, as input to quarantine decisions. */
 export interface Observer {
@@ -208,17 +205,13 @@ export class Quarantine {
   }
 
   #historyOf(entry: Entry, nowMs: number): FlapHistory {
-    const known = this.#histories.get(entry)
-    if (known !== undefined) return known
-    const history: FlapHistory = {
+    return this.#histories.getOrInsert(entry, {
       outage: null,
       returns: 0,
       returnedMs: nowMs,
       penalty: 0,
       penaltyMs: nowMs,
-    }
-    this.#histories.set(entry, history)
-    return history
+    })
   }
 }
 

@@ -11,7 +11,7 @@ import type { PacketAddress } from './effects.ts'
 import type { Entry } from './entry.ts'
 import type { FailureDetector } from './failure-detector.ts'
 import { bootTagOf } from './hash.ts'
-import { isWildcardAddress } from './member.ts'
+import { isTrusted, isWildcardAddress } from './member.ts'
 import type { MemberUpdates } from './member-updates.ts'
 import type { NodeState } from './node-state.ts'
 import type { OwnRecord } from './own-record.ts'
@@ -86,15 +86,7 @@ export class Receiver {
 
   #accept(nowMs: number, from: PacketAddress, packet: Packet): void {
     const { header, body } = packet
-    const known = this.#state.table.get(header.from)
-    const source = new Source({
-      address: from,
-      version: header.version,
-      nodeId: header.from,
-      bootTag: header.fromBootTag,
-      entry: known?.bootTag === header.fromBootTag ? known : undefined,
-      isRepair: body.kind === 'repair' || body.kind === 'summary' || body.kind === 'welcome',
-    })
+    const source = new Source(from, packet, this.#state.table.get(header.from))
     if (source.entry?.excludedAs) return this.#receiveFromExcluded(nowMs, source, source.entry)
     if (source.entry === undefined && this.#isForPredecessor(packet)) return
     this.#deps.absence.heard(nowMs)
@@ -268,8 +260,7 @@ export class Receiver {
     const entry = this.#state.table.get(nodeId)
     if (entry === undefined) return []
     if (entry.bootTag !== bootTag) return [entry.record]
-    const isTrusted = entry.state === 'alive' || entry.state === 'draining'
-    return isTrusted ? [] : [entry.stateUpdate]
+    return isTrusted(entry) ? [] : [entry.stateUpdate]
   }
 
   /** @param formed whether the sender has joined a cluster; if false, the reply tells it that it now has */

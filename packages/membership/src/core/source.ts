@@ -1,4 +1,5 @@
 import type { NodeId } from '@nodosum/kernel'
+import type { Packet } from '../wire/packet.ts'
 import type { Update } from '../wire/update.ts'
 import type { PacketAddress } from './effects.ts'
 import type { Entry } from './entry.ts'
@@ -21,20 +22,14 @@ export class Source {
   readonly #from: PacketAddress
   readonly #version: number
 
-  constructor(options: {
-    address: PacketAddress
-    version: number
-    nodeId: NodeId
-    bootTag: number
-    entry: Entry | undefined
-    isRepair: boolean
-  }) {
-    this.#from = options.address
-    this.#version = options.version
-    this.nodeId = options.nodeId
-    this.bootTag = options.bootTag
-    this.entry = options.entry
-    this.isRepair = options.isRepair
+  /** @param known the entry of the sender's node, which may belong to another process */
+  constructor(from: PacketAddress, { header, body }: Packet, known: Entry | undefined) {
+    this.#from = from
+    this.#version = header.version
+    this.nodeId = header.from
+    this.bootTag = header.fromBootTag
+    this.entry = known?.bootTag === header.fromBootTag ? known : undefined
+    this.isRepair = body.kind === 'repair' || body.kind === 'summary' || body.kind === 'welcome'
   }
 
   /** The recipient of the response. */

@@ -1,15 +1,11 @@
+import type { MembershipOptions } from '../options.ts'
 import type { MembershipView } from './effects.ts'
 import { isDown, type Member } from './member.ts'
 import type { NodeState } from './node-state.ts'
 import type { Timer, Timers } from './timers.ts'
 
 /** Debounce times of the view, in milliseconds. */
-export interface ViewOptions {
-  /** A changed view is published when peers agree, or after this long without a change. */
-  readonly viewQuietMs: number
-  /** Maximum delay before a changed view is published. */
-  readonly viewDelayMaxMs: number
-}
+export type ViewOptions = Pick<MembershipOptions, 'viewQuietMs' | 'viewDelayMaxMs'>
 
 /** A view is published early once this many peers have the same digest. */
 const agreementsNeeded = 3
@@ -69,7 +65,6 @@ export class ViewPublisher {
   }
 
   #settle(nowMs: number): void {
-    if (this.#changedMs === null) return
     this.#changedMs = null
     this.#agreed.clear()
     this.#timer.cancel()

@@ -1,7 +1,7 @@
 /** The diagnostic request that `nodosum doctor` and clients send over an authenticated connection, and its response. */
 import type { HostPort, NodeId, Scheduler } from '@nodosum/kernel'
 import { TokenBucket } from '@nodosum/kernel/internal'
-import type { Member, PortAnswer } from '../core/member.ts'
+import { addressOf, isDown, type PortAnswer } from '../core/member.ts'
 import type { ClientGreeting, ClientRefusal } from '../driver/client-admission.ts'
 import type { MembershipService } from '../driver/membership-service.ts'
 import type { CheckPort } from '../ports.ts'
@@ -81,9 +81,9 @@ export class PeerQuestions {
       gossipKeys: keyIds(),
       waitsFor: membership.waitsFor,
       members: members
-        .filter(({ state }) => state !== 'failed' && state !== 'left')
+        .filter(({ state }) => !isDown(state))
         .slice(0, membersMax)
-        .map((member) => ({ nodeId: member.nodeId, address: addressOf(member) })),
+        .map((member) => ({ nodeId: member.nodeId, address: addressOf(member) ?? null })),
       clientRefusal: client && this.#dependencies.clientRefusal(client, remote.host),
       asker: remote.host,
       back: await this.#reach({ host: remote.host, port }),
@@ -101,8 +101,4 @@ export class PeerQuestions {
     ])
     return { tcp, udp }
   }
-}
-
-function addressOf({ addresses: [first] }: Member): HostPort | null {
-  return first === undefined ? null : { host: first.host, port: first.udpPort }
 }

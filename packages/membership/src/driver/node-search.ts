@@ -1,23 +1,14 @@
-import {
-  isError,
-  type Logger,
-  type NodeId,
-  NodosumError,
-  type Random,
-  type Scheduler,
-  type TimerHandle,
-} from '@nodosum/kernel'
+import { isError, NodosumError, type Random, type TimerHandle } from '@nodosum/kernel'
 import {
   BoundedMap,
   formatHostPort,
   type Supervisor,
   type TableSizes,
 } from '@nodosum/kernel/internal'
-import type { Formation, PacketAddress } from '../core/effects.ts'
+import type { PacketAddress } from '../core/effects.ts'
 import { isDown, type Member } from '../core/member.ts'
-import type { MembershipOptions } from '../options.ts'
-import type { Discovery } from '../ports.ts'
 import { explainPendingJoin } from './join-errors.ts'
+import type { MembershipServiceOptions } from './service-options.ts'
 
 /** Delay before the first warning about a pending join. It doubles after each warning. */
 const firstReportMs = 5_000
@@ -25,14 +16,11 @@ const firstReportMs = 5_000
 /** Maximum number of responding addresses that are remembered. */
 const answeredMax = 1_024
 
-export interface NodeSearchDependencies {
-  readonly nodeId: NodeId
-  readonly formation: Formation
-  readonly discovery: Discovery
-  readonly scheduler: Scheduler
-  readonly random: Random
-  readonly logger: Logger
-  readonly options: MembershipOptions
+export interface NodeSearchDependencies
+  extends Pick<
+    MembershipServiceOptions,
+    'nodeId' | 'formation' | 'discovery' | 'scheduler' | 'random' | 'logger' | 'options'
+  > {
   readonly supervisor: Supervisor
   readonly members: () => readonly Member[]
   readonly isFormed: () => boolean

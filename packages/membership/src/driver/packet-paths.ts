@@ -6,7 +6,7 @@ import {
   type TableSizes,
 } from '@nodosum/kernel/internal'
 import type { PacketAddress } from '../core/effects.ts'
-import type { Member } from '../core/member.ts'
+import { addressOf, isDown, type Member } from '../core/member.ts'
 import type { Forwarding, PacketPort, Seal, TcpFallback } from '../ports.ts'
 import { PathEvidence } from './path-evidence.ts'
 import { RefusedPackets } from './refused-packets.ts'
@@ -156,7 +156,7 @@ export class PacketPaths {
     const nowMs = this.#deps.scheduler.nowMs()
     return this.#deps
       .members()
-      .filter(({ state }) => state !== 'failed' && state !== 'left')
+      .filter(({ state }) => !isDown(state))
       .filter(({ bootId }) => this.#evidence.staysBlocked(bootId, nowMs))
       .map(({ nodeId }) => nodeId)
   }
@@ -181,9 +181,8 @@ export class PacketPaths {
   /** Handles a forwarded packet. A packet from an unknown sender is dropped; the sender will retry. */
   #receiveForwarded(bytes: Uint8Array, from: NodeId): void {
     const { seal, member } = this.#deps
-    const [address] = member(from)?.addresses ?? []
-    if (address === undefined) return
-    const source = { host: address.host, port: address.udpPort }
+    const source = addressOf(member(from))
+    if (source === undefined) return
     const content = seal.open(bytes)
     if (content === undefined) this.#refused(source)
     else this.#deps.received(source, content)
@@ -192,9 +191,8 @@ export class PacketPaths {
   #receiveFallback(bytes: Uint8Array, from: { nodeId: NodeId; address: PacketAddress }): void {
     const { seal, scheduler } = this.#deps
     const { nodeId } = from
-    const [announced] = this.#deps.member(nodeId)?.addresses ?? []
-    const address =
-      announced === undefined ? from.address : { host: announced.host, port: announced.udpPort }
+    const announced = addressOf(this.#deps.member(nodeId))
+    const address = announced ?? from.address
     const content = bytes.length === 0 ? undefined : seal.open(bytes.subarray(1))
     if (content === undefined) return this.#refused(address)
     this.counters.received += 1

@@ -1,6 +1,9 @@
-import type { Clock, Scheduler, TimerHandle } from '@nodosum/kernel'
+import type { Scheduler, TimerHandle } from '@nodosum/kernel'
 import { loopMeterOf } from '@nodosum/kernel/internal'
 import type { MembershipCore } from '../core/membership-core.ts'
+
+/** Minimum wall clock jump that counts as a system suspend rather than a clock adjustment. */
+const sleepMinMs = 5_000
 
 /** Ticks the core at its deadlines, and tells it when the process was stalled or the machine suspended. */
 export class ProtocolTimer {
@@ -10,14 +13,15 @@ export class ProtocolTimer {
   readonly #core: MembershipCore
   readonly #scheduler: Scheduler
   readonly #onTick: () => void
-  readonly #sleep: SuspendDetector
+  /** The offset of the wall clock from the monotonic clock. */
+  #aheadMs: number
 
   /** @param onTick performs the effects of a tick, and calls `arm` again */
   constructor(core: MembershipCore, scheduler: Scheduler, onTick: () => void) {
     this.#core = core
     this.#scheduler = scheduler
     this.#onTick = onTick
-    this.#sleep = new SuspendDetector(scheduler)
+    this.#aheadMs = scheduler.wallMs() - scheduler.nowMs()
   }
 
   /** Sets the timer to the core's next deadline. */
@@ -43,8 +47,11 @@ export class ProtocolTimer {
 
   readonly #tick = (lateMs: number): void => {
     this.#timer = null
-    const sleptMs = this.#sleep.sleptMs()
-    if (sleptMs > 0) this.#core.slept(this.#nowMs, sleptMs)
+    // In a system suspend, the monotonic clock pauses while the wall clock keeps running.
+    const aheadMs = this.#scheduler.wallMs() - this.#nowMs
+    const sleptMs = aheadMs - this.#aheadMs
+    this.#aheadMs = aheadMs
+    if (sleptMs >= sleepMinMs) this.#core.slept(this.#nowMs, sleptMs)
     // Use this tick's lateness as the event loop delay; ticks are frequent enough for that.
     this.#core.loopDelayed(lateMs)
     // Node runs timers before it polls sockets, so defer the tick until pending acks have been read.
@@ -54,28 +61,5 @@ export class ProtocolTimer {
       this.#onTick()
       this.#scheduler.alignCoarse?.()
     })
-  }
-}
-
-/** Minimum wall clock jump that counts as a system suspend rather than a clock adjustment. */
-const sleepMinMs = 5_000
-
-/** Detects a system suspend: the monotonic clock pauses while the wall clock keeps running. */
-class SuspendDetector {
-  readonly #clock: Clock
-  /** The offset of the wall clock from the monotonic clock. */
-  #aheadMs: number
-
-  constructor(clock: Clock) {
-    this.#clock = clock
-    this.#aheadMs = clock.wallMs() - clock.nowMs()
-  }
-
-  /** Returns how long the machine was suspended since the last call, in milliseconds. */
-  sleptMs(): number {
-    const aheadMs = this.#clock.wallMs() - this.#clock.nowMs()
-    const sleptMs = aheadMs - this.#aheadMs
-    this.#aheadMs = aheadMs
-    return sleptMs >= sleepMinMs ? sleptMs : 0
   }
 }

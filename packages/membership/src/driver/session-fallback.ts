@@ -13,7 +13,7 @@ import {
   TokenBucket,
 } from '@nodosum/kernel/internal'
 import type { PacketAddress } from '../core/effects.ts'
-import type { MemberAddress } from '../core/member.ts'
+import { addressOf, type MemberAddress } from '../core/member.ts'
 import type { FallbackConnection, FallbackSessions, TcpFallback } from '../ports.ts'
 
 /** Dependencies of {@link SessionFallback}. */
@@ -145,7 +145,6 @@ export class SessionFallback implements TcpFallback {
     if (connection === undefined) return undefined
     if (!isRelayed(connection))
       return { host: connection.remote.host, port: connection.remote.port }
-    const [address] = membership.get(peer)?.addresses ?? []
-    return address && { host: address.host, port: address.udpPort }
+    return addressOf(membership.get(peer))
   }
 }
