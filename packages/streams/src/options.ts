@@ -2,7 +2,6 @@ import { slowHandshakeFactor } from '@nodosum/kernel/internal'
 import { defineOptions, duration, type OptionTable } from '@nodosum/kernel/options'
 import { bytes, flag, integer } from '@nodosum/kernel/options/internal'
 import { z } from 'zod'
-import type { SessionLimits } from './core/session-types.ts'
 import type { MessageLimit } from './wire/hello.ts'
 
 /** See `streamsOptions` for defaults, ranges and meanings. */
@@ -235,6 +234,15 @@ export function handshakeTimeoutMs({ helloTimeoutMs }: StreamsOptions): number {
 
 /** Idle lanes may keep this share of a lane limit. */
 const keptLanesShare = 1 / 8
+
+/** Limits and timeouts of one session. `messageBytesMax` includes the reserve. */
+export interface SessionLimits extends StreamsOptions {
+  /** The initial receive window of a lane. */
+  readonly laneWindowBytesMin: number
+  /** Idle lanes stay open while the session has at most this many. */
+  readonly keptLanesMax: number
+  readonly acknowledgeBytes: number
+}
 
 /** Derives the limits of one session. */
 export function sessionLimits(options: StreamsOptions): SessionLimits {

@@ -1,3 +1,4 @@
+import type { SessionLimits } from '../options.ts'
 import { connectionFrame, frameType } from '../wire/frame.ts'
 import {
   encodeAcknowledgement,
@@ -6,7 +7,6 @@ import {
   type Progress,
 } from '../wire/progress.ts'
 import type { ReceiveStream } from './receive-stream.ts'
-import type { SessionLimits } from './session-types.ts'
 
 /** A session counts as quiet after this long without sending an acknowledgement. */
 const quietMs = 100

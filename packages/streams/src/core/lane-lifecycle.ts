@@ -1,5 +1,6 @@
 import { BoundedQueue } from '@nodosum/kernel'
 import { BoundedMap, ByteReader, type LaneRefusal, type TableSizes } from '@nodosum/kernel/internal'
+import type { SessionLimits } from '../options.ts'
 import { frameType, mustUnderstand } from '../wire/frame.ts'
 import {
   decodeClose,
@@ -19,7 +20,7 @@ import {
 } from './lane-record.ts'
 import type { ReceiveStream } from './receive-stream.ts'
 import type { SendStream } from './send-stream.ts'
-import type { Reaped, SessionLimits } from './session-types.ts'
+import type { Reaped } from './session-types.ts'
 import { StreamTimes } from './stream-state.ts'
 
 /** Number of closed lanes that snapshots still show. */

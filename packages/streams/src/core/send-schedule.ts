@@ -1,8 +1,8 @@
+import type { SessionLimits } from '../options.ts'
 import { type LaneClass, laneClasses } from '../wire/open.ts'
 import { PathEstimate } from './path-estimate.ts'
 import { type Segment, segmentBytes } from './retransmit-queue.ts'
 import type { SendStream } from './send-stream.ts'
-import type { SessionLimits } from './session-types.ts'
 
 /** When both classes have data, interactive lanes send this many bytes for each byte of bulk lanes. */
 export const interactiveWeight = 8

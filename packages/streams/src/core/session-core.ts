@@ -1,4 +1,5 @@
 import type { BoundedMap, UnknownOutcome } from '@nodosum/kernel/internal'
+import type { SessionLimits } from '../options.ts'
 import { connectionFrame, frameType, mustUnderstand } from '../wire/frame.ts'
 import { decodeGoodbye } from '../wire/hello.ts'
 import { controlOpen, encodeOpen, type LaneClass, type LaneKind, type Open } from '../wire/open.ts'
@@ -14,7 +15,6 @@ import type {
   SessionCoreOptions,
   SessionEnding,
   SessionHandler,
-  SessionLimits,
   Write,
 } from './session-types.ts'
 import { type ReaderHost, StreamReader } from './stream-reader.ts'

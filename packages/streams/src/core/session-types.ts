@@ -1,5 +1,6 @@
 import type { NodosumError } from '@nodosum/kernel'
 import type { UnknownOutcome } from '@nodosum/kernel/internal'
+import type { SessionLimits } from '../options.ts'
 import type { Goodbye } from '../wire/hello.ts'
 import type { SessionBudgets } from './byte-budget.ts'
 import type { LaneCounts } from './lane-counts.ts'
@@ -24,31 +25,6 @@ export interface SessionHandler {
   graceExpired?(reason: NodosumError): void
   /** @param unknown frames that may or may not have arrived */
   closed(reason: NodosumError, unknown: readonly UnknownOutcome[]): void
-}
-
-/** Limits and timeouts of one session. */
-export interface SessionLimits {
-  readonly messageBytesMax: number
-  readonly laneBufferBytesMax: number
-  /** The initial receive window of a lane. */
-  readonly laneWindowBytesMin: number
-  /** The largest receive window of a lane. */
-  readonly laneWindowBytes: number
-  readonly scheduledWaitMaxMs: number
-  readonly pathSpareBytes: number
-  readonly controlBufferBytesMax: number
-  readonly lanesPerSessionMax: number
-  readonly lanesPerApplicationMax: number
-  readonly laneIdleMs: number
-  /** Idle lanes stay open while the session has at most this many. */
-  readonly keptLanesMax: number
-  readonly leakAfterMs: number
-  readonly acknowledgeBytes: number
-  readonly acknowledgeWithinMs: number
-  /** Whether the ACK of a request may wait for its reply, and that of the reply for other data. */
-  readonly deferAcknowledgements: boolean
-  readonly retentionMs: number
-  readonly detachedMaxMs: number
 }
 
 export interface SessionCoreOptions {

@@ -19,7 +19,7 @@ import {
   type StreamsOptions,
 } from '../options.ts'
 import type { Connection, Dial, PortAnswer, Refuses, SessionMembership } from '../ports.ts'
-import { type Hello, sessionIdBytes, sessionIdFromBytes } from '../wire/hello.ts'
+import { type Hello, sessionIdBytes } from '../wire/hello.ts'
 import type { AttachedConnection } from './attached-connection.ts'
 import { FlushQueue } from './flush-queue.ts'
 import {
@@ -550,7 +550,7 @@ export class SessionTable {
     }
   }
 
-  readonly #newId = (): string => sessionIdFromBytes(this.#random.bytes(sessionIdBytes))
+  readonly #newId = (): string => this.#random.bytes(sessionIdBytes).toHex()
 }
 
 /** Allocates uninitialized memory outside the V8 heap. */

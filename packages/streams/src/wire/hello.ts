@@ -79,7 +79,7 @@ export function encodeHello(hello: Hello): Uint8Array {
   writer.bytes(bootIdToBytes(hello.bootId))
   writer.text(hello.expected)
   writer.varint(hello.attachment)
-  writer.bytes(sessionIdToBytes(hello.session))
+  writer.bytes(Uint8Array.fromHex(hello.session))
   const limitBit = hello.messageLimit === undefined ? 0 : messageLimitBit
   const digestBit = hello.keysDigest === undefined ? 0 : keysDigestBit
   writer.varint((hello.resumes ? resumesBit : 0) | limitBit | digestBit)
@@ -103,7 +103,7 @@ export function decodeHello(bytes: Uint8Array): Hello | null {
   const bootBytes = reader.bytes(16)
   const expected = reader.text(nameBytesMax)
   const attachment = reader.varint()
-  const session = sessionIdFromBytes(reader.bytes(sessionIdBytes))
+  const session = reader.bytes(sessionIdBytes).toHex()
   const bits = reader.varint()
   const resumes = (bits & resumesBit) !== 0
   const windowBytes = reader.varint()
@@ -167,16 +167,4 @@ export function decodeGoodbye(bytes: Uint8Array): Goodbye | null {
   const code = reader.text(nameBytesMax)
   const message = reader.text(1_024)
   return reader.failed ? null : { code, message }
-}
-
-export function sessionIdFromBytes(bytes: Uint8Array): string {
-  return bytes.toHex()
-}
-
-function sessionIdToBytes(id: string): Uint8Array {
-  const bytes = new Uint8Array(sessionIdBytes)
-  for (let at = 0; at < sessionIdBytes; at++) {
-    bytes[at] = Number.parseInt(id.slice(2 * at, 2 * at + 2), 16)
-  }
-  return bytes
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { Acknowledgements } from '../../src/core/acknowledgements.ts'
 import type { ReceiveStream } from '../../src/core/receive-stream.ts'
-import type { SessionLimits } from '../../src/core/session-types.ts'
+import type { SessionLimits } from '../../src/options.ts'
 
 it('acknowledges a reply on a quiet session immediately, and delays other ACKs', () => {
   const limits = { acknowledgeBytes: 65_536, acknowledgeWithinMs: 20 } as SessionLimits
