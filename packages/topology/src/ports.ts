@@ -8,6 +8,7 @@ import type {
   NodeId,
   Transport,
 } from '@nodosum/kernel'
+import type { MemberRecord } from '@nodosum/kernel/internal'
 
 /** A session with a member over a direct connection. */
 export interface Link {
@@ -66,12 +67,7 @@ export interface OverStreams extends Omit<Transport, 'connect'> {
 export type Dial = (peer: NodeId, options: { readonly signal: AbortSignal }) => Promise<Connection>
 
 /** A member as `@nodosum/membership` reports it. Its tags must include those from `relayTags`. */
-export interface ClusterMember {
-  readonly nodeId: NodeId
-  readonly state: 'alive' | 'suspect' | 'draining' | 'failed' | 'left'
-  readonly addresses: readonly { host: string; udpPort: number; tcpPort: number }[]
-  readonly tags: Readonly<Record<string, string>>
-}
+export type ClusterMember = Pick<MemberRecord, 'nodeId' | 'state' | 'addresses' | 'tags'>
 
 /** The member list, such as a `MembershipService`. */
 export interface ClusterMembers {

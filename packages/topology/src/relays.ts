@@ -6,9 +6,9 @@ import type {
   TimerHandle,
   Transport,
 } from '@nodosum/kernel'
-import { busyMsOf, type MemberSource } from '@nodosum/kernel/internal'
+import { busyMsOf, cohortTag, type MemberSource } from '@nodosum/kernel/internal'
 import { systemScheduler } from '@nodosum/kernel/node'
-import { cohortTag, toRelayMember } from './core/relay-tags.ts'
+import { toRelayMember } from './core/relay-tags.ts'
 import { GossipForwarding } from './driver/gossip-forwarding.ts'
 import type { DetourSource, Hubs } from './hubs/hubs.ts'
 import type {
@@ -108,8 +108,7 @@ export class Relays<Pool extends RelayPool = RelayPool> {
         for (const session of sessions.sessions()) {
           if (session.attached === null) continue
           const { connection } = session.attached
-          const isUnanswered = (ms: number): boolean => session.isUnanswered(ms)
-          yield { peer: session.peer, connection, activity: () => session.activity, isUnanswered }
+          yield { peer: session.peer, connection, activity: () => session.activity }
         }
       },
       move: async (peer, connection) => {

@@ -14,11 +14,10 @@ import { LoadMonitor } from './core/load-monitor.ts'
 import { Overlay } from './core/overlay.ts'
 import { RelayChoice } from './core/relay-choice.ts'
 import { DirectUpgrades } from './driver/direct-upgrades.ts'
-import type { ProbeHost } from './driver/host-probe.ts'
 import { LinkOpener } from './driver/link-opener.ts'
 import { LinkReferences } from './driver/link-references.ts'
 import { NeighbourLinks } from './driver/neighbour-links.ts'
-import { PathDialer } from './driver/path-dialer.ts'
+import { PathDialer, type PathDialerDependencies } from './driver/path-dialer.ts'
 import { Relay, type RelayCounters } from './driver/relay.ts'
 import { RelayTransport } from './driver/relay-transport.ts'
 import { SilentLinks } from './driver/silent-links.ts'
@@ -29,14 +28,13 @@ import type { Dial, DirectLinks, Link, Links, OverStreams, RelayMember, Tunnel }
 export interface ActiveConnection {
   readonly peer: NodeId
   readonly connection: { readonly remote: HostPort }
-  /** Whether the member has left data unacknowledged for longer than `forMs`. */
-  isUnanswered(forMs: number): boolean
   /** The number of messages exchanged in the session. */
   activity(): number
 }
 
 /** Dependencies of {@link Topology}. */
-export interface TopologyDependencies {
+export interface TopologyDependencies
+  extends Pick<PathDialerDependencies, 'knock' | 'isQueued' | 'isAnswered' | 'isSuspected'> {
   readonly self: NodeId
   /** Whether this node forwards connections for other members. */
   readonly isRelay: boolean
@@ -46,21 +44,14 @@ export interface TopologyDependencies {
   readonly rttMs: (peer: NodeId) => number | undefined
   /** Dials a member directly. */
   readonly direct: Dial
-  /** Whether the direct dial of a member is still queued. */
-  readonly isQueued?: (peer: NodeId) => boolean
-  /** Whether a member has answered its direct dial, and seems only busy. */
-  readonly isAnswered?: (peer: NodeId) => boolean
-  /** Whether no member gets a response from this one. */
-  readonly isSuspected?: (peer: NodeId) => boolean
   /** Dials a member over {@link Topology.transport}, usually through a connection pool. */
   readonly relayed: Dial
   /** Takes the place of `relayed` for a member, unless it returns undefined. @internal */
   readonly detour?: (peer: NodeId, links: DirectLinks) => Promise<Connection> | undefined
-  readonly knock: ProbeHost
   /** Pings the direct and relayed connections to a member and replaces those that do not respond. */
   readonly probe: (peer: NodeId) => void
-  /** Returns the connections that carry sessions. The argument is never passed. */
-  readonly carriers: (unansweredMs?: number) => Iterable<ActiveConnection>
+  /** Returns the connections that carry sessions. */
+  readonly carriers: () => Iterable<ActiveConnection>
   /** Moves a member's session to this connection. Resolves to false if the session was not moved. */
   readonly move: (peer: NodeId, connection: Connection) => Promise<boolean>
   /** Replaces a relayed connection, opening the new one before closing the old one. */
@@ -159,7 +150,7 @@ export class Topology {
       ...probing,
       direct,
       relayed: (peer, dialed) => deps.detour?.(peer, directLinks) ?? deps.relayed(peer, dialed),
-      isQueued: (peer) => deps.isQueued?.(peer) === true,
+      isQueued: deps.isQueued,
       isAnswered: deps.isAnswered,
       isSuspected: deps.isSuspected,
       isFar,
@@ -290,7 +281,7 @@ export class Topology {
 
   /** The number of connections that this node is forwarding. */
   get forwarding(): number {
-    return this.#relay.active
+    return this.#relay.forwarder.active
   }
 
   /** Reports relayed sessions and cohorts in `detail` (empty if there are none). The status is always `ok`. */
@@ -312,9 +303,9 @@ export class Topology {
   }
 
   snapshot(): TopologySnapshot {
-    const { waitingBytes, counters } = this.#relay
+    const { waitingBytes } = this.#relay.forwarder
     const { forwarding, cohorts } = this
-    return { relayed: this.relayed(), cohorts, forwarding, waitingBytes, ...counters }
+    return { relayed: this.relayed(), cohorts, forwarding, waitingBytes, ...this.#relay.counters }
   }
 
   /** The cohorts, keyed by name. */
@@ -334,12 +325,12 @@ export class Topology {
 
   /** Stops accepting connections to forward. Existing ones continue until their endpoints reroute them. */
   drain(): void {
-    this.#relay.drain()
+    this.#relay.isDraining = true
   }
 
   /** Accepts connections to forward again. */
   undrain(): void {
-    this.#relay.undrain()
+    this.#relay.isDraining = false
   }
 
   close(): void {

@@ -130,10 +130,9 @@ export class TestNetwork {
       carriers: function* () {
         for (const session of sessions.sessions()) {
           const connection = session.attached?.connection
-          const isUnanswered = (ms: number): boolean => session.isUnanswered(ms)
           const activity = (): number => session.activity
           const { peer } = session
-          if (connection !== undefined) yield { peer, connection, activity, isUnanswered }
+          if (connection !== undefined) yield { peer, connection, activity }
         }
       },
       move: async (peer, connection) => {

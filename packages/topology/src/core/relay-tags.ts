@@ -1,10 +1,7 @@
-import { cohortTag as sharedCohortTag } from '@nodosum/kernel/internal'
+import { cohortTag } from '@nodosum/kernel/internal'
 import type { ClusterMember, RelayMember } from '../ports.ts'
 
 const roleTag = 'nodosum.relay'
-
-/** The member tag that holds a node's cohort. */
-export const cohortTag: 'nodosum.cohort' = sharedCohortTag
 
 /** Builds the member tags that announce a node's relay role and cohort. */
 export function relayTags(node: {

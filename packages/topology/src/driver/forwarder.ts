@@ -1,9 +1,13 @@
 import type { ByteStream, Scheduler, TimerHandle } from '@nodosum/kernel'
-import { ForwardBudget, type ForwardLimits } from '../core/forward-budget.ts'
+import { TokenBucket } from '@nodosum/kernel/internal'
+import type { TopologyOptions } from '../options.ts'
 import type { Refusal } from '../wire/reset-codes.ts'
 
 export interface ForwarderDependencies {
-  readonly limits: ForwardLimits & { readonly relayedBufferBytesMax: number }
+  readonly limits: Pick<
+    TopologyOptions,
+    'relayedMax' | 'relayedBytesPerSecond' | 'relayedBufferBytesMax' | 'relayLoadMax'
+  >
   readonly scheduler: Scheduler
   /** The cumulative busy time of this process, in milliseconds. */
   readonly busyMs: () => number
@@ -30,6 +34,8 @@ const openingBytesMax = 16_384
 const pollIntervalMs = 10
 /** Sampling interval for the load, while connections are being forwarded. */
 const loadSampleMs = 1_000
+/** The burst size is this many seconds of traffic at the rate limit. */
+const burstSeconds = 0.25
 
 /** One direction of a forwarded connection. */
 class Direction {
@@ -56,7 +62,8 @@ class Direction {
 export class Forwarder {
   readonly counters = { forwarded: 0, bytes: 0 }
   readonly #deps: ForwarderDependencies
-  readonly #budget: ForwardBudget
+  /** Bytes on an open connection cannot be dropped, so traffic over the rate is delayed. */
+  readonly #budget: TokenBucket
   readonly #directions = new Set<Direction>()
   #active = 0
   #waitingBytes = 0
@@ -66,7 +73,9 @@ export class Forwarder {
 
   constructor(deps: ForwarderDependencies) {
     this.#deps = deps
-    this.#budget = new ForwardBudget(deps.limits, deps.scheduler.nowMs())
+    const ratePerSecond = deps.limits.relayedBytesPerSecond
+    const burst = ratePerSecond * burstSeconds
+    this.#budget = new TokenBucket({ ratePerSecond, burst, nowMs: deps.scheduler.nowMs() })
   }
 
   /** The number of connections being forwarded. */
@@ -81,7 +90,10 @@ export class Forwarder {
 
   /** Returns the reason to reject a new connection, or null to accept it. */
   refusal(): Refusal | null {
-    return this.#budget.refusal(this.#active, this.#load, this.#deps.scheduler.nowMs())
+    const { limits, scheduler } = this.#deps
+    if (this.#active >= limits.relayedMax) return 'connections'
+    if (this.#budget.msUntil(scheduler.nowMs()) > 0) return 'bytes'
+    return this.#load > limits.relayLoadMax ? 'load' : null
   }
 
   /** Pipes the incoming stream `one` and the outgoing stream `other` until both end or either is reset. */
@@ -154,10 +166,10 @@ export class Forwarder {
       from.pause()
     }
     this.counters.bytes += chunk.length
-    this.#budget.spend(chunk.length, nowMs)
+    this.#budget.spend(nowMs, chunk.length)
     this.#updateBuffered(direction)
     const isOver = this.#waitingBytes > this.#deps.limits.relayedBufferBytesMax
-    const waitMs = this.#budget.waitMs(nowMs)
+    const waitMs = this.#budget.msUntil(nowMs)
     if (!isOver && waitMs === 0) return
     direction.isThrottled = true
     from.pause()
@@ -174,7 +186,7 @@ export class Forwarder {
   /** Resumes the throttled directions once there is capacity again. */
   #poll(): void {
     for (const direction of this.#directions) this.#updateBuffered(direction)
-    const waitMs = this.#budget.waitMs(this.#deps.scheduler.nowMs())
+    const waitMs = this.#budget.msUntil(this.#deps.scheduler.nowMs())
     const isOver = this.#waitingBytes * 2 > this.#deps.limits.relayedBufferBytesMax
     if (isOver || waitMs > 0) return this.#schedulePoll(waitMs)
     for (const direction of this.#directions) {

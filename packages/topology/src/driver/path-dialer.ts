@@ -35,7 +35,7 @@ const routeErrorCodes: ReadonlySet<string> = new Set([
 export interface PathDialerDependencies extends HostProbeDependencies {
   readonly direct: Dial
   /** Whether the direct dial of a member is still queued. */
-  readonly isQueued?: (peer: NodeId) => boolean
+  readonly isQueued?: ((peer: NodeId) => boolean) | undefined
   /** Whether a member has answered its direct dial, and seems only busy. */
   readonly isAnswered?: ((peer: NodeId) => boolean) | undefined
   /** Whether no member gets a response from this one. */

@@ -28,19 +28,23 @@ const overloadBackoffMs = 10_000
 /** Maximum number of overloaded relays that are remembered. */
 const overloadedMax = 1_024
 
-export interface RelayTransportDependencies {
-  /** Runs connections over forwarded byte streams. Closed together with this transport. */
-  readonly over: OverStreams
+/** What both the origin of a relayed connection and a relay need to open the next hop. */
+export interface RoutingDependencies {
   readonly linkOpener: LinkOpener
   readonly choice: RelayChoice
   readonly references: LinkReferences
-  readonly latency: ConnectLatency
-  /** Whether a member is deliberately dialed through relays first, and directly only if they fail. */
-  readonly isFar: (peer: NodeId) => boolean
   /** Reports that the link to a member is unresponsive. */
   readonly reportUnresponsive: (member: NodeId) => void
   readonly options: TopologyOptions
   readonly scheduler: Scheduler
+}
+
+export interface RelayTransportDependencies extends RoutingDependencies {
+  /** Runs connections over forwarded byte streams. Closed together with this transport. */
+  readonly over: OverStreams
+  readonly latency: ConnectLatency
+  /** Whether a member is deliberately dialed through relays first, and directly only if they fail. */
+  readonly isFar: (peer: NodeId) => boolean
 }
 
 /**

@@ -1,31 +1,21 @@
-import type { AbortSignal, Logger, NodeId, Scheduler } from '@nodosum/kernel'
+import type { AbortSignal, Logger, NodeId } from '@nodosum/kernel'
 import { errorFields, newAbortController } from '@nodosum/kernel/internal'
-import type { RelayChoice } from '../core/relay-choice.ts'
-import type { TopologyOptions } from '../options.ts'
 import type { Link, Links, Tunnel } from '../ports.ts'
 import { isDeadEnd, type Refusal, resetCodes } from '../wire/reset-codes.ts'
 import { decodeRoute, encodeRoute, type Route, relaysMax } from '../wire/route.ts'
 import { Forwarder } from './forwarder.ts'
-import type { LinkOpener } from './link-opener.ts'
-import type { LinkReferences } from './link-references.ts'
+import type { RoutingDependencies } from './relay-transport.ts'
 
-export interface RelayDependencies {
+export interface RelayDependencies extends RoutingDependencies {
   readonly self: NodeId
   /** Whether this node forwards connections for other members. */
   readonly isRelay: boolean
   readonly links: Links
-  readonly linkOpener: LinkOpener
-  readonly choice: RelayChoice
-  readonly references: LinkReferences
-  /** Reports that the link to a member is unresponsive. */
-  readonly reportUnresponsive: (member: NodeId) => void
   /** Whether this node itself needs a relay to reach a member. */
   readonly needsRelayTo: (peer: NodeId) => boolean
   /** Accepts a connection addressed to this node. Returns false when a limit is reached. */
   readonly accept: (tunnel: Tunnel, from: Link, passed: readonly NodeId[]) => boolean
-  readonly options: TopologyOptions
   readonly busyMs: () => number
-  readonly scheduler: Scheduler
   readonly logger: Logger
 }
 
@@ -39,8 +29,10 @@ export interface RelayCounters {
 
 /** Handles incoming tunnels: forwards them, or accepts those addressed to this node. */
 export class Relay {
+  /** While set, new connections are rejected. Existing ones continue. */
+  isDraining = false
+  readonly forwarder: Forwarder
   readonly #deps: RelayDependencies
-  readonly #forwarder: Forwarder
   readonly #refused: Record<Refusal, number> = {
     noRoute: 0,
     off: 0,
@@ -51,41 +43,21 @@ export class Relay {
   }
   /** The number of connections whose next hop is being dialed. */
   #opening = 0
-  #isDraining = false
   #isClosed = false
 
   constructor(deps: RelayDependencies) {
     this.#deps = deps
     const { options: limits, scheduler, busyMs } = deps
-    this.#forwarder = new Forwarder({ limits, scheduler, busyMs })
-  }
-
-  /** The number of connections being forwarded. */
-  get active(): number {
-    return this.#forwarder.active
-  }
-
-  /** Forwarded bytes buffered for slow receivers. */
-  get waitingBytes(): number {
-    return this.#forwarder.waitingBytes
+    this.forwarder = new Forwarder({ limits, scheduler, busyMs })
   }
 
   get counters(): RelayCounters {
-    return { ...this.#forwarder.counters, refused: { ...this.#refused } }
-  }
-
-  /** Rejects new connections. Existing ones continue. */
-  drain(): void {
-    this.#isDraining = true
-  }
-
-  undrain(): void {
-    this.#isDraining = false
+    return { ...this.forwarder.counters, refused: { ...this.#refused } }
   }
 
   close(): void {
     this.#isClosed = true
-    this.#forwarder.close()
+    this.forwarder.close()
   }
 
   /** Handles a tunnel that a member has opened over its link to this node. */
@@ -123,7 +95,7 @@ export class Relay {
       for (const chunk of tunnel.early) onward.write(chunk)
       const ends = [from, link].map(({ connection }) => references.acquire(connection))
       const silence = scheduler.after(options.relayAfterMs, () => reportUnresponsive(link.peer))
-      this.#forwarder.join(tunnel.bytes, onward, {
+      this.forwarder.join(tunnel.bytes, onward, {
         answered: () => silence.cancel(),
         over: () => {
           silence.cancel()
@@ -172,10 +144,10 @@ export class Relay {
   #refusal(from: Link, next: NodeId, { passed }: Route): Refusal | null {
     const { self, isRelay, choice, options } = this.#deps
     if (!isRelay) return 'off'
-    if (this.#isDraining || this.#isClosed) return 'draining'
+    if (this.isDraining || this.#isClosed) return 'draining'
     if (next === self || next === from.peer) return 'noRoute'
-    if (this.#opening + this.#forwarder.active >= options.relayedMax) return 'connections'
-    const refusal = this.#forwarder.refusal()
+    if (this.#opening + this.forwarder.active >= options.relayedMax) return 'connections'
+    const refusal = this.forwarder.refusal()
     const isOnlyRoute = choice.needsGateways(passed[0] ?? from.peer, next)
     return refusal === 'load' && isOnlyRoute ? null : refusal
   }

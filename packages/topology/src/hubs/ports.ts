@@ -1,17 +1,13 @@
 /** What hubs need from the sessions and the member list. */
-import type { ByteStream, CloseReason, Connection, HostPort, NodeId } from '@nodosum/kernel'
+import type { ByteStream, Connection, NodeId } from '@nodosum/kernel'
 import type { MemberSource } from '@nodosum/kernel/internal'
 import type { ClusterMember, Tunnel } from '../ports.ts'
 
 /** A connection as a session uses it: a transport's, or a circuit through a hub. */
-export interface SessionConnection {
+export interface SessionConnection
+  extends Pick<Connection, 'remote' | 'onStream' | 'onClosed' | 'openStream' | 'close'> {
   readonly kind: string
-  readonly remote: HostPort
   readonly peer: { readonly nodeId: NodeId | null; readonly uri: string }
-  onStream: ((stream: ByteStream) => void) | null
-  onClosed: ((reason: CloseReason) => void) | null
-  openStream(): ByteStream
-  close(reason?: { readonly code?: number; readonly reason?: string }): Promise<void>
   stats?: Connection['stats']
 }
 
