@@ -32,7 +32,12 @@ export async function writeFileAtomic(
   await syncDirectory(directory)
 }
 
-async function writeSynced(path: string, data: string | Uint8Array, mode: number): Promise<void> {
+/** Creates a file and flushes it to disk. Rejects if the file exists. */
+export async function writeSynced(
+  path: string,
+  data: string | Uint8Array,
+  mode: number,
+): Promise<void> {
   const file = await open(path, 'wx', mode)
   try {
     await file.writeFile(data)
@@ -46,9 +51,6 @@ async function writeSynced(path: string, data: string | Uint8Array, mode: number
 async function syncDirectory(path: string): Promise<void> {
   const directory = await open(path, 'r').catch(() => undefined)
   if (directory === undefined) return
-  try {
-    await syncFile(directory).catch(() => {})
-  } finally {
-    await directory.close()
-  }
+  await syncFile(directory).catch(() => {})
+  await directory.close()
 }

@@ -2,7 +2,7 @@ import { isError } from './any-realm.ts'
 import type { ErrorCode } from './error-catalog.ts'
 import { isNodosumError } from './nodosum-error.ts'
 import { restoreMarks } from './private-text.ts'
-import { bareCopy, defineHidden } from './redact-error.ts'
+import { bareCopy, defineOwn } from './redact-error.ts'
 import { redactHandlerText } from './redact-text.ts'
 
 /** Maximum depth of logged causes. */
@@ -53,14 +53,8 @@ function stripError(error: unknown, causes: number): Error {
   if (copy.stack === error.stack && typeof copy.stack === 'string')
     copy.stack = redactHandlerText(copy.stack)
   const { code } = error as { code?: unknown }
-  if (typeof code === 'string' || typeof code === 'number')
-    Object.defineProperty(copy, 'code', {
-      value: code,
-      enumerable: true,
-      writable: true,
-      configurable: true,
-    })
-  if (cause !== undefined && causes > 0) defineHidden(copy, 'cause', stripError(cause, causes - 1))
+  if (typeof code === 'string' || typeof code === 'number') defineOwn(copy, 'code', code, true)
+  if (cause !== undefined && causes > 0) defineOwn(copy, 'cause', stripError(cause, causes - 1))
   return copy
 }
 

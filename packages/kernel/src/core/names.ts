@@ -60,11 +60,6 @@ export function parseApplicationId(value: unknown, where?: string): ApplicationI
   return parseName(value, 'application id', where) as ApplicationId
 }
 
-/** Checks for a valid lane name, by the rule of {@link isNodeId}. */
-export function isStreamName(value: unknown): value is StreamName {
-  return isName(value)
-}
-
 /** Validates a lane name. @throws `ERR_NODOSUM_CONFIG_INVALID` like {@link parseNodeId} */
 export function parseStreamName(value: unknown, where?: string): StreamName {
   return parseName(value, 'lane name', where) as StreamName

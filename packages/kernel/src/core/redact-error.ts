@@ -26,13 +26,14 @@ export function bareCopy(error: Error, message: string): Error {
   if (!isDom) Object.setPrototypeOf(copy, Object.getPrototypeOf(error))
   // Under `--frozen-intrinsics` the copy has frames, whose objects may hold the original. Only an assignment frees them.
   copy.stack = ''
-  defineHidden(copy, 'stack', stackWith(error, message))
-  if (isDom || Object.hasOwn(error, 'name')) defineHidden(copy, 'name', error.name)
+  defineOwn(copy, 'stack', stackWith(error, message))
+  if (isDom || Object.hasOwn(error, 'name')) defineOwn(copy, 'name', error.name)
   return copy
 }
 
-export function defineHidden(error: object, name: string, value: unknown): void {
-  Object.defineProperty(error, name, { value, configurable: true, writable: true })
+/** Sets a field without calling a setter of the error's class. */
+export function defineOwn(error: object, name: string, value: unknown, enumerable = false): void {
+  Object.defineProperty(error, name, { value, enumerable, configurable: true, writable: true })
 }
 
 function stackWith({ name, message, stack }: Error, replacement: string): string | undefined {

@@ -1,7 +1,7 @@
 /** Copies for tables that outlive a call. They refer to nothing that the application has made. */
 import { isError } from './any-realm.ts'
 import type { LogFields } from './logger.ts'
-import { bareCopy, defineHidden } from './redact-error.ts'
+import { bareCopy, defineOwn } from './redact-error.ts'
 import { redactStrings } from './redact-text.ts'
 
 const textLengthMax = 4_000
@@ -28,14 +28,9 @@ export function shortError<Kept extends Error>(error: Kept, causes: number = cau
   for (const name of ['code', 'class', 'retryable', 'details']) {
     if (!Object.hasOwn(error, name)) continue
     const value: unknown = redactStrings(Reflect.get(error, name), shortText)
-    Object.defineProperty(copy, name, {
-      value,
-      enumerable: true,
-      configurable: true,
-      writable: true,
-    })
+    defineOwn(copy, name, value, true)
   }
   const cause: unknown = Object.hasOwn(error, 'cause') && error.cause
-  if (isError(cause) && causes > 0) defineHidden(copy, 'cause', shortError(cause, causes - 1))
+  if (isError(cause) && causes > 0) defineOwn(copy, 'cause', shortError(cause, causes - 1))
   return copy as Kept
 }

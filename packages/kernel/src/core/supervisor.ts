@@ -1,10 +1,12 @@
 import { type AbortController, type AbortSignal, newAbortController } from './abort.ts'
 import { isError } from './any-realm.ts'
 import { errorFields } from './error-fields.ts'
-import { invariant } from './invariant.ts'
 import type { Logger } from './logger.ts'
 import { isNodosumError, NodosumError } from './nodosum-error.ts'
 import { callListener, catchRejection } from './thenable.ts'
+
+/** Maximum number of concurrent tasks. */
+const tasksMax = 1_024
 
 /**
  * Isolates failures of callbacks and background tasks: an exception is logged as `task.failed` and counted,
@@ -13,31 +15,16 @@ import { callListener, catchRejection } from './thenable.ts'
 export class Supervisor {
   readonly #logger: Logger
   readonly #name: string
-  readonly #tasksMax: number
-  readonly #onFailure: ((failure: { task: string; error: unknown }) => void) | undefined
   readonly #controller: AbortController = newAbortController()
   #failures = 0
   #running = 0
   #closed: Promise<void> | undefined
   #allEnded: (() => void) | undefined
 
-  /**
-   * @param options.name the `component` field in log lines
-   * @param options.tasksMax maximum number of concurrent tasks; default 1,024
-   * @param options.onFailure called after each failure is logged; its own exceptions are logged too
-   */
-  constructor(options: {
-    logger: Logger
-    name: string
-    tasksMax?: number
-    onFailure?: (failure: { task: string; error: unknown }) => void
-  }) {
-    const tasksMax = options.tasksMax ?? 1_024
-    invariant(Number.isInteger(tasksMax) && tasksMax >= 1, 'the task limit must be 1 or more')
+  /** @param options.name the `component` field in log lines */
+  constructor(options: { logger: Logger; name: string }) {
     this.#logger = options.logger
     this.#name = options.name
-    this.#tasksMax = tasksMax
-    this.#onFailure = options.onFailure
   }
 
   /** Number of callbacks and tasks that have thrown. */
@@ -80,11 +67,11 @@ export class Supervisor {
         { details: { component: this.#name, task } },
       )
     }
-    if (this.#running >= this.#tasksMax) {
+    if (this.#running >= tasksMax) {
       throw new NodosumError(
         'ERR_NODOSUM_LIMIT_PENDING',
-        `${this.#name}: too many tasks, ${this.#tasksMax} are running; '${task}' was not started`,
-        { details: { component: this.#name, task, tasksMax: this.#tasksMax } },
+        `${this.#name}: too many tasks, ${tasksMax} are running; '${task}' was not started`,
+        { details: { component: this.#name, task, tasksMax } },
       )
     }
     this.#running += 1
@@ -125,15 +112,8 @@ export class Supervisor {
 
   #failed(task: string, error: unknown): void {
     this.#failures += 1
-    this.#log(task, error, `${this.#name}: ${task} failed`)
-    callListener(
-      () => this.#onFailure?.({ task, error }),
-      (second) => this.#log(task, second, `${this.#name}: the failure handler threw for ${task}`),
-    )
-  }
-
-  #log(task: string, error: unknown, message: string): void {
     const fields = { event: 'task.failed', component: this.#name, task }
+    const message = `${this.#name}: ${task} failed`
     callListener(
       () => this.#logger.error({ ...fields, ...errorFields(error) }, message),
       // A failing logger must not break the caller.

@@ -13,11 +13,7 @@ export class TableSizes {
   /** @param table a `BoundedMap`, a `BoundedQueue`, or any object with `size` and `max` */
   add(kind: string, { size, max }: { readonly size: number; readonly max: number }): void {
     const used = size === 0 ? 0 : size / max
-    const known = this.#kinds.get(kind)
-    if (known === undefined) {
-      this.#kinds.set(kind, { entries: size, fullest: used })
-      return
-    }
+    const known = this.#kinds.getOrInsert(kind, { entries: 0, fullest: 0 })
     known.entries += size
     known.fullest = Math.max(known.fullest, used)
   }

@@ -38,10 +38,6 @@ export interface OptionTable<Output extends object, Input = unknown> {
   reference(): OptionReference[]
 }
 
-/** The parsed options of a table: `OptionsOf<typeof streamsOptions>`. */
-export type OptionsOf<T> =
-  T extends OptionTable<infer Output, infer _Input> ? Readonly<Output> : never
-
 /**
  * Declares the options of one component. Objects must be strict at every level, so that unknown keys are
  * never ignored.

@@ -17,15 +17,8 @@ export interface OptionNotes {
   readonly reload?: ReloadKind
 }
 
-/** An integer option with inclusive bounds. */
-export interface IntegerOption extends OptionNotes {
-  readonly min: number
-  readonly max: number
-  readonly unit?: string
-}
-
 /** A finite number option with inclusive bounds. */
-export interface DecimalOption extends OptionNotes {
+export interface NumberOption extends OptionNotes {
   readonly min: number
   readonly max: number
   readonly unit?: string
@@ -43,17 +36,6 @@ export interface BytesOption extends OptionNotes {
   readonly max: number
 }
 
-/** A string option. */
-export interface TextOption extends OptionNotes {
-  /** Minimum length; default 1. */
-  readonly lengthMin?: number
-  /** Maximum length; default 4,096. */
-  readonly lengthMax?: number
-  readonly pattern?: RegExp
-  /** Whether the value must never be printed, even in errors; default false. */
-  readonly secret?: boolean
-}
-
 /** An enum option. */
 export interface ChoiceOption<V extends string> extends OptionNotes {
   readonly values: readonly [V, ...V[]]
@@ -61,22 +43,22 @@ export interface ChoiceOption<V extends string> extends OptionNotes {
 
 /** Declares an integer option. It is required unless it has a default. */
 export function integer(
-  option: IntegerOption & { readonly default: number },
+  option: NumberOption & { readonly default: number },
 ): z.ZodDefault<z.ZodNumber>
-export function integer(option: IntegerOption): z.ZodNumber
+export function integer(option: NumberOption): z.ZodNumber
 export function integer(
-  option: IntegerOption & { readonly default?: number },
+  option: NumberOption & { readonly default?: number },
 ): z.ZodNumber | z.ZodDefault<z.ZodNumber> {
   return wholeNumber(option, option.min, option.unit)
 }
 
 /** Declares a number option that allows fractions. It is required unless it has a default. */
 export function decimal(
-  option: DecimalOption & { readonly default: number },
+  option: NumberOption & { readonly default: number },
 ): z.ZodDefault<z.ZodNumber>
-export function decimal(option: DecimalOption): z.ZodNumber
+export function decimal(option: NumberOption): z.ZodNumber
 export function decimal(
-  option: DecimalOption & { readonly default?: number },
+  option: NumberOption & { readonly default?: number },
 ): z.ZodNumber | z.ZodDefault<z.ZodNumber> {
   checkBounds(option.min, option.max)
   return annotate(z.number().min(option.min).max(option.max), option, option.unit)
@@ -113,21 +95,6 @@ export function flag(
   return annotate(z.boolean(), option)
 }
 
-/** Declares a string option. It is required unless it has a default. */
-export function text(option: TextOption & { readonly default: string }): z.ZodDefault<z.ZodString>
-export function text(option: TextOption): z.ZodString
-export function text(
-  option: TextOption & { readonly default?: string },
-): z.ZodString | z.ZodDefault<z.ZodString> {
-  const lengthMin = option.lengthMin ?? 1
-  const lengthMax = option.lengthMax ?? 4_096
-  checkBounds(lengthMin, lengthMax)
-  const sized = z.string().min(lengthMin).max(lengthMax)
-  const schema = option.pattern === undefined ? sized : sized.regex(option.pattern)
-  // JSON Schema marks values that must not be shown as writeOnly.
-  return annotate(schema, option, undefined, option.secret === true ? { writeOnly: true } : {})
-}
-
 /** Declares an enum option. It is required unless it has a default. */
 export function choice<const V extends string>(
   option: ChoiceOption<V> & { readonly default: NoInfer<V> },
@@ -136,12 +103,8 @@ export function choice<const V extends string>(option: ChoiceOption<V>): z.ZodEn
 export function choice<const V extends string>(
   option: ChoiceOption<V> & { readonly default?: V },
 ): z.ZodEnum<{ [K in V]: K }> | z.ZodDefault<z.ZodEnum<{ [K in V]: K }>> {
-  const { default: defaultValue, ...rest } = option
   const schema = z.enum(option.values) as unknown as z.ZodEnum<{ [K in V]: K }>
-  return annotate(schema, {
-    ...rest,
-    ...(defaultValue === undefined ? {} : { default: defaultValue }),
-  })
+  return annotate(schema, option)
 }
 
 const anyInteger = z.int()
@@ -163,14 +126,12 @@ function annotate<S extends z.ZodType>(
   schema: S,
   option: OptionNotes & { readonly default?: unknown },
   unit?: string,
-  more: Readonly<Record<string, unknown>> = {},
 ): S | z.ZodDefault<S> {
   const notes = {
     description: option.description,
     ...(unit === undefined ? {} : { 'x-nodosum-unit': unit }),
     ...(option.source === undefined ? {} : { 'x-nodosum-source': option.source }),
     'x-nodosum-reload': option.reload ?? 'restart',
-    ...more,
   }
   if (option.default === undefined) return register(schema, notes)
   invariant(

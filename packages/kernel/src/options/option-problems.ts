@@ -1,6 +1,7 @@
 import type { z } from 'zod'
 import { redactSecrets } from '../core/redact-text.ts'
 import { redactUrl } from '../core/redact-url.ts'
+import { described } from './call-options.ts'
 import { closestKey } from './closest-key.ts'
 import { grouped, nodesAt, rangeOf, type SchemaNode, typeName } from './schema-node.ts'
 
@@ -113,24 +114,11 @@ function bounded(range: string | null, joint: string): string {
 }
 
 function describeValue(value: unknown, isSecret: boolean): string {
-  if (value === null) return 'null'
-  switch (typeof value) {
-    case 'string':
-      return isSecret || redactUrl(value) !== value || value.length > quotedCharactersMax
-        ? `a string of ${grouped(value.length)} characters`
-        : JSON.stringify(value)
-    case 'number':
-    case 'boolean':
-    case 'undefined':
-      return String(value)
-    case 'bigint':
-      return `${value}n`
-    case 'object':
-      if (ArrayBuffer.isView(value)) return "bytes; convert them with toString('utf8')"
-      return Array.isArray(value) ? `an array of length ${value.length}` : 'an object'
-    default:
-      return `a ${typeof value}`
-  }
+  if (ArrayBuffer.isView(value)) return "bytes; convert them with toString('utf8')"
+  if (typeof value !== 'string') return described(value)
+  return isSecret || redactUrl(value) !== value || value.length > quotedCharactersMax
+    ? `a string of ${grouped(value.length)} characters`
+    : JSON.stringify(value)
 }
 
 function valueAt(input: unknown, path: Path): unknown {

@@ -4,13 +4,12 @@ import {
   isApplicationId,
   isClusterName,
   isNodeId,
-  isStreamName,
   parseApplicationId,
   parseStreamName,
 } from '../../src/core/names.ts'
 import { isNodosumError, parseClusterName, parseNodeId } from '../../src/index.ts'
 
-const guards = [isNodeId, isClusterName, isApplicationId, isStreamName]
+const guards = [isNodeId, isClusterName, isApplicationId]
 const parsers = [parseNodeId, parseClusterName, parseApplicationId, parseStreamName]
 
 const letters = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-'

@@ -43,20 +43,14 @@ describe('a guarded callback', () => {
     expect(supervisor.failures).toBe(0)
   })
 
-  it('does not throw; the failure is logged, counted and reported', () => {
+  it('does not throw; the failure is logged and counted', () => {
     const { logger, lines } = recordingLogger()
-    const failures: unknown[] = []
-    const supervisor = new Supervisor({
-      logger,
-      name: 'gossip',
-      onFailure: (failure) => failures.push(failure),
-    })
+    const supervisor = new Supervisor({ logger, name: 'gossip' })
     const error = new NodosumError('ERR_NODOSUM_DECODE_FAILED', 'bad bytes')
     supervisor.guard('packet', () => {
       throw error
     })()
     expect(supervisor.failures).toBe(1)
-    expect(failures).toEqual([{ task: 'packet', error }])
     expect(lines).toEqual([
       {
         message: 'gossip: packet failed',
@@ -71,24 +65,7 @@ describe('a guarded callback', () => {
     ])
   })
 
-  it('catches and logs an exception from the failure handler', () => {
-    const { logger, lines } = recordingLogger()
-    const supervisor = new Supervisor({
-      logger,
-      name: 'test',
-      onFailure: () => {
-        throw new Error('second')
-      },
-    })
-    supervisor.guard('work', () => {
-      throw new Error('first')
-    })()
-    expect(lines.map((line) => (line.fields.err as Error).message)).toEqual(['first', 'second'])
-    expect(supervisor.failures).toBe(1)
-  })
-
-  it('survives a throwing logger, and still reports the failure', () => {
-    const failures: string[] = []
+  it('survives a throwing logger, and still counts the failure', () => {
     const supervisor = new Supervisor({
       logger: {
         ...silentLogger,
@@ -97,13 +74,11 @@ describe('a guarded callback', () => {
         },
       },
       name: 'test',
-      onFailure: ({ task }) => failures.push(task),
     })
     supervisor.guard('work', () => {
       throw new Error('first')
     })()
     expect(supervisor.failures).toBe(1)
-    expect(failures).toEqual(['work'])
   })
 
   it('keeps working after close', async () => {
@@ -144,21 +119,20 @@ describe('a background task', () => {
   })
 
   it('is rejected at the task limit, and accepted again after one ends', async () => {
-    const supervisor = new Supervisor({ logger: silentLogger, name: 'dials', tasksMax: 2 })
+    const supervisor = new Supervisor({ logger: silentLogger, name: 'dials' })
     const finish: (() => void)[] = []
     const work = (): Promise<void> => new Promise((resolve) => void finish.push(resolve))
-    supervisor.run('one', work)
-    supervisor.run('two', work)
-    expect(() => supervisor.run('three', work)).toThrow(
+    for (let count = 0; count < 1_024; count++) supervisor.run('dial', work)
+    expect(() => supervisor.run('extra', work)).toThrow(
       expect.objectContaining({
         code: 'ERR_NODOSUM_LIMIT_PENDING',
-        message: expect.stringContaining("'three' was not started"),
+        message: expect.stringContaining("'extra' was not started"),
       }),
     )
-    expect(finish).toHaveLength(2)
+    expect(finish).toHaveLength(1_024)
     finish[0]?.()
     await settled()
-    expect(() => supervisor.run('three', work)).not.toThrow()
+    expect(() => supervisor.run('extra', work)).not.toThrow()
     for (const end of finish) end()
     await supervisor.close()
   })
@@ -168,12 +142,6 @@ describe('a background task', () => {
     await supervisor.close()
     expect(() => supervisor.run('late', () => Promise.resolve())).toThrow(
       expect.objectContaining({ code: 'ERR_NODOSUM_SHUT_DOWN' }),
-    )
-  })
-
-  it('requires a limit of at least one', () => {
-    expect(() => new Supervisor({ logger: silentLogger, name: 'test', tasksMax: 0 })).toThrow(
-      expect.objectContaining({ code: 'ERR_NODOSUM_INVARIANT_VIOLATED' }),
     )
   })
 })

@@ -2,8 +2,8 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
 import { isNodosumError, type NodosumError } from '../../src/index.ts'
-import { type OptionsOf, problemsMax } from '../../src/options/define-options.ts'
-import { integer, text } from '../../src/options/option-builders.ts'
+import { problemsMax } from '../../src/options/define-options.ts'
+import { integer } from '../../src/options/option-builders.ts'
 import { defineOptions } from '../../src/options.ts'
 import { defaults, errorOf, problemsOf, table } from './probe-options.ts'
 
@@ -132,7 +132,7 @@ describe('nested options', () => {
   const nested = defineOptions({
     name: 'node',
     schema: z.strictObject({
-      cluster: text({ description: 'Required.' }),
+      cluster: z.string().min(1).max(4_096),
       probes: table.schema.prefault({}),
       listen: z
         .strictObject({
@@ -145,10 +145,7 @@ describe('nested options', () => {
           z.strictObject({ port: integer({ min: 1, max: 65_535, description: 'Port.' }) }),
         ])
         .default(false),
-      seeds: z
-        .array(text({ description: 'host:port' }))
-        .max(3)
-        .default([]),
+      seeds: z.array(z.string().min(1).max(4_096)).max(3).default([]),
       tags: z.record(z.string(), z.string()).default({}),
       logger: z.custom<typeof logger>((value) => typeof value === 'object').optional(),
       even: z
@@ -169,8 +166,7 @@ describe('nested options', () => {
     })
     const given = nested.parse({ cluster: 'shop', probes: { probesMax: 1 } })
     expect(given.probes.probesMax).toBe(1)
-    const typed: OptionsOf<typeof nested> = given
-    expect(typed.listen.port).toBe(6969)
+    expect(given.listen.port).toBe(6969)
   })
 
   it('report the full path of a value', () => {

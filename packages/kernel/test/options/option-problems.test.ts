@@ -1,18 +1,19 @@
 // @module-tag isolated
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { z } from 'zod'
-import { integer, text } from '../../src/options/option-builders.ts'
+import { integer } from '../../src/options/option-builders.ts'
 import { defineOptions } from '../../src/options.ts'
 import { errorOf, problemsOf } from './probe-options.ts'
 
 describe('secrets in problems', () => {
+  const short = z.string().min(1).max(4)
   const secrets = defineOptions({
     name: 'secrets',
     schema: z.strictObject({
-      pin: text({ secret: true, lengthMax: 4, description: 'Marked.' }).optional(),
-      adminToken: text({ lengthMax: 4, description: 'Recognised by its name.' }).optional(),
-      gossipKeys: z.array(text({ lengthMax: 4, description: 'A key.' })).default([]),
-      banner: text({ lengthMax: 4, description: 'Not secret.' }).optional(),
+      pin: short.meta({ writeOnly: true }).optional(),
+      adminToken: short.optional(),
+      gossipKeys: z.array(short).default([]),
+      banner: short.optional(),
     }),
   })
 
@@ -32,10 +33,6 @@ describe('secrets in problems', () => {
       'gossipKeys[0]: expected a string of 1 to 4 characters, got a string of 7 characters',
       'banner: expected a string of 1 to 4 characters, got "hello"',
     ])
-  })
-
-  it('are marked in the JSON Schema', () => {
-    expect(secrets.jsonSchema()).toMatchObject({ properties: { pin: { writeOnly: true } } })
   })
 
   it('long strings are not echoed either', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
-import { bytes, choice, decimal, flag, integer, text } from '../../src/options/option-builders.ts'
+import { bytes, choice, decimal, flag, integer } from '../../src/options/option-builders.ts'
 import { defineOptions, duration } from '../../src/options.ts'
 import { defaults, problemsOf, table } from './probe-options.ts'
 
@@ -81,10 +81,10 @@ describe('the reference of options', () => {
     const nested = defineOptions({
       name: 'node',
       schema: z.strictObject({
-        cluster: text({ description: 'Which.' }),
+        cluster: z.string().min(1).max(4_096),
         listen: z.strictObject({ port: integer({ min: 0, max: 9, description: 'Port.' }) }),
         admin: z
-          .union([z.literal(false), z.strictObject({ host: text({ description: 'Host.' }) })])
+          .union([z.literal(false), z.strictObject({ host: z.string().min(1).max(4_096) })])
           .default(false)
           .meta({ description: 'The admin API.', 'x-nodosum-reload': 'restart' }),
         seeds: z.array(z.string()).min(1).max(3),
@@ -126,7 +126,6 @@ describe('option builders', () => {
     expect(() => integer({ default: 11, min: 0, max: 10, description })).toThrow(violated)
     expect(() => integer({ default: 0.5, min: 0, max: 10, description })).toThrow(violated)
     expect(() => decimal({ default: 2, min: 0, max: 1, description })).toThrow(violated)
-    expect(() => text({ default: '', description })).toThrow(violated)
     expect(() => choice({ values: ['a'], default: 'b' as 'a', description })).toThrow(violated)
   })
 
@@ -134,7 +133,6 @@ describe('option builders', () => {
     expect(() => integer({ min: 2, max: 1, description })).toThrow(violated)
     expect(() => duration({ max: Number.POSITIVE_INFINITY, description })).toThrow(violated)
     expect(() => decimal({ min: Number.NaN, max: 1, description })).toThrow(violated)
-    expect(() => text({ lengthMin: 5, lengthMax: 4, description })).toThrow(violated)
   })
 
   it('make options required that have no default', () => {
@@ -146,13 +144,12 @@ describe('option builders', () => {
         waitMs: duration({ max: 1, description }),
         size: bytes({ max: 1, description }),
         on: flag({ description }),
-        name: text({ description }),
         mode: choice({ values: ['a', 'b'], description }),
       }),
     })
-    expect(problemsOf(() => required.parse({}))).toHaveLength(7)
+    expect(problemsOf(() => required.parse({}))).toHaveLength(6)
     expect(required.reference().every((row) => row.required)).toBe(true)
-    const given = { count: 1, share: 0.5, waitMs: 0, size: 1, on: false, name: 'n', mode: 'b' }
+    const given = { count: 1, share: 0.5, waitMs: 0, size: 1, on: false, mode: 'b' }
     expect(required.parse(given)).toEqual(given)
   })
 })

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { isNodosumError, type NodosumError } from '../../src/index.ts'
-import { bytes, choice, decimal, flag, integer, text } from '../../src/options/option-builders.ts'
+import { bytes, choice, decimal, flag, integer } from '../../src/options/option-builders.ts'
 import { defineOptions, duration, type OptionTable } from '../../src/options.ts'
 
 export interface ProbeOptions {
@@ -30,7 +30,12 @@ export const table: OptionTable<ProbeOptions> = defineOptions({
     lossRatio: decimal({ default: 0.1, min: 0, max: 1, description: 'Tolerated loss.' }),
     enabled: flag({ default: true, description: 'Whether to probe.' }),
     transport: choice({ values: ['auto', 'quic', 'h2'], default: 'auto', description: 'How.' }),
-    label: text({ default: 'x', lengthMax: 8, pattern: /^[a-z]+$/, description: 'A name.' }),
+    label: z
+      .string()
+      .min(1)
+      .max(8)
+      .regex(/^[a-z]+$/)
+      .default('x'),
   }),
 })
 

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { link, open, readdir, rm, stat } from 'node:fs/promises'
+import { link, readdir, rm, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { NodosumError } from '@nodosum/kernel'
@@ -8,7 +8,7 @@ import {
   processIsAlive,
   processStartTime,
   readSmallFile,
-  syncFile,
+  writeSynced,
 } from '@nodosum/kernel/node/internal'
 import { configInvalid } from '../core/config-invalid.ts'
 import { holderIsDead, type LockRecord, parseLockRecord } from '../core/lock-record.ts'
@@ -114,14 +114,8 @@ class Claim {
   }
 
   // The write is flushed to disk, so that a power failure cannot leave an empty lock file.
-  async write(): Promise<void> {
-    const file = await open(this.#file, 'wx', 0o600)
-    try {
-      await file.writeFile(`${JSON.stringify(this.#record)}\n`)
-      await syncFile(file)
-    } finally {
-      await file.close()
-    }
+  write(): Promise<void> {
+    return writeSynced(this.#file, `${JSON.stringify(this.#record)}\n`, 0o600)
   }
 }
 
