@@ -1,12 +1,4 @@
-import {
-  type Audit,
-  type ClusterName,
-  type ControlCaller,
-  type HealthCheck,
-  type Logger,
-  type NodeId,
-  NodosumError,
-} from '@nodosum/kernel'
+import { type ControlCaller, type HealthCheck, type NodeId, NodosumError } from '@nodosum/kernel'
 import {
   type AuditRecord,
   type AuditTally,
@@ -20,8 +12,8 @@ import { type Caller, Callers } from '../core/callers.ts'
 import { controlActions } from '../core/control-actions.ts'
 import { nodeUri, trustDomainOf } from '../core/spiffe-id.ts'
 import type { AccessOptions } from '../options/access.ts'
-import type { CallAuthorizer, IdentityMatch, PeerPorts } from '../ports.ts'
-import { ServerRights } from './server-rights.ts'
+import type { CallAuthorizer, PeerPorts } from '../ports.ts'
+import { ServerRights, type ServerRightsDependencies } from './server-rights.ts'
 
 /** Maximum number of cached audit tallies. An evicted one costs an extra line in the audit log. */
 const talliesMax = 4_096
@@ -37,16 +29,9 @@ const verbPhrases = {
   subscribe: 'subscribe to',
 }
 
-export interface AccessControlDependencies {
-  readonly cluster: ClusterName
-  readonly self: NodeId
-  readonly match: IdentityMatch
-  /** Returns the URI in this node's current certificate. */
-  readonly ownUri: () => string
+export interface AccessControlDependencies extends ServerRightsDependencies {
   /** Returns `CERT_REVOKED` if this node is revoked by its own lists. */
   readonly ownRevocation: () => NodosumError | null
-  readonly audit: Audit
-  readonly logger: Logger
   readonly onDenied: (from: NodeId) => void
 }
 

@@ -15,10 +15,11 @@ import type { IdentityMatch, PeerMember, PeerPorts } from '../ports.ts'
 
 const problemsMax = 10
 
-interface ServerRightsDependencies {
+export interface ServerRightsDependencies {
   readonly cluster: ClusterName
   readonly self: NodeId
   readonly match: IdentityMatch
+  /** Returns the URI in this node's current certificate. */
   readonly ownUri: () => string
   readonly audit: Audit
   readonly logger: Logger

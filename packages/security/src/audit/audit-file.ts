@@ -7,7 +7,7 @@ import { type AuditHead, emptyHead } from './audit-chain.ts'
 /** Maximum line size in bytes. Fits four 1,024-character strings at six JSON bytes per character. */
 export const lineBytesMax: number = 64 * 1_024
 
-const lineBreak = 0x0a
+export const lineBreak = 0x0a
 const digits = 12
 
 /** Returns the name of a rotated file: the log's path plus the number of its first line. */

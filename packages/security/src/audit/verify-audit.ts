@@ -1,12 +1,10 @@
 import { createReadStream } from 'node:fs'
 import { type AuditLine, parseAuditLine } from '../core/audit-line.ts'
 import { type AuditHead, type AuditKey, emptyHead, verifyLine } from './audit-chain.ts'
-import { lineBytesMax } from './audit-file.ts'
+import { lineBreak, lineBytesMax } from './audit-file.ts'
 
 /** Maximum number of listed faults. Further faults are only counted. */
 const faultsMax = 100
-
-const lineBreak = 0x0a
 
 /** A line that was modified or is missing. */
 export interface AuditFault {

@@ -77,8 +77,7 @@ export class AccessTable {
   constructor(rules: readonly AccessRule[]) {
     for (const [index, { application, methods, verbs, from, servedBy }] of rules.entries()) {
       if (servedBy !== undefined) {
-        const servers = { index, callers: new Callers(servedBy) }
-        this.#servers.set(application, [...(this.#servers.get(application) ?? []), servers])
+        this.#servers.getOrInsert(application, []).push({ index, callers: new Callers(servedBy) })
       }
       const compiled = {
         index,

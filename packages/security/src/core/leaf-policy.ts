@@ -34,7 +34,7 @@ export function quote(text: string): string {
   return JSON.stringify(text.length > quotedTextMax ? `${text.slice(0, quotedTextMax)}…` : text)
 }
 
-/** Checks the usages and the name of a leaf certificate. `checkChain` checks its chain and dates. */
+/** Checks the usages and the name of a leaf certificate. `findPath` checks its chain and dates. */
 export function checkLeaf(fields: CertificateFields, policy: LeafPolicy): LeafName | Refusal {
   return checkUsages(fields) ?? checkName(fields.uris, policy)
 }

@@ -30,8 +30,7 @@ export interface RevocationFields {
   readonly unsupported: readonly string[]
 }
 
-const utcTime = 0x17
-const generalizedTime = 0x18
+const { utcTime, generalizedTime } = derTags
 const indirectTag = 0x84
 
 /** Normalizes a serial number to upper-case hexadecimal without colons, whitespace or leading zeros. */

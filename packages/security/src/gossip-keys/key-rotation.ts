@@ -142,7 +142,6 @@ export class KeyRotation implements GossipKeys {
     return await runAudited(audit, 'gossip_key.use', String(keyId), async () => {
       // If the key comes only from this node's options, install it cluster-wide first.
       await keyRing.change((ring) => {
-        ring.using(keyId)
         const key = ring.find(keyId)
         return key === undefined ? ring.using(keyId) : ring.installing(key)
       })

@@ -122,9 +122,7 @@ class AesPacketSeal implements PacketSeal {
   #counter = 0
 
   constructor({ purpose, ring, cluster, name, bootId, sendersMax }: PacketSealOptions) {
-    const limits = securityOptions.parse(
-      sendersMax === undefined ? {} : { gossipSendersMax: sendersMax },
-    )
+    const limits = securityOptions.parse({ gossipSendersMax: sendersMax })
     this.#ring = ring
     this.#kind = packetKinds[purpose]
     this.#info = Buffer.from(`nodosum ${purpose} ${this.#kind & 0x0f} ${cluster}`)

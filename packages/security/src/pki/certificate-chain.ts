@@ -57,16 +57,9 @@ export function trustedAuthorities(all: readonly ParsedCertificate[]): TrustedAu
 }
 
 /**
- * Returns why the chain is rejected, or undefined if it is valid. A valid chain leads from the leaf to a
- * trust anchor, and each certificate in it is within its dates, signed by an authorized issuer, and
- * allowed by the name constraints above it.
+ * Returns a valid path from the leaf to a trust anchor, both included, or why there is none. Each certificate in
+ * a valid path is within its dates, signed by an authorized issuer, and allowed by the name constraints above it.
  */
-export function checkChain(input: ChainInput): Refusal | undefined {
-  const path = findPath(input)
-  return 'problem' in path ? path : undefined
-}
-
-/** Returns a valid path from the leaf to a trust anchor, both included, or why there is none. */
 export function findPath(input: ChainInput): readonly ParsedCertificate[] | Refusal {
   const weak = findWeakness(input.leaf, false)
   if (weak !== undefined) return untrusted(weak)

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { ClusterName } from '@nodosum/kernel'
 import { isPlainObject } from '@nodosum/kernel/internal'
 import { decodeText, readSmallFile } from '@nodosum/kernel/node/internal'
+import { parseJson } from '../core/parse-json.ts'
 import {
   isAmbiguousSerialNumber,
   parseRevokedUri,
@@ -76,13 +77,4 @@ export async function readRevokedFile(
     )
     .map(([key]) => key)
   return { entries: revokedEntries.parse(entries), unapplied }
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    // The error quotes the text, which is a secret if the path names the wrong file.
-    return null
-  }
 }

@@ -1,12 +1,7 @@
 import type { ClusterName } from '@nodosum/kernel'
 import { checkLeaf, type Refusal } from '../core/leaf-policy.ts'
 import { type NamedNode, nodeNamedBy, parseSpiffeId } from '../core/spiffe-id.ts'
-import {
-  checkAuthority,
-  checkChain,
-  checkValidity,
-  trustedAuthorities,
-} from './certificate-chain.ts'
+import { checkAuthority, checkValidity, findPath, trustedAuthorities } from './certificate-chain.ts'
 import type { ParsedCertificate } from './parsed-certificate.ts'
 import { requireCertificates } from './pem.ts'
 
@@ -71,7 +66,8 @@ function checkTrust(
 ): Refusal | undefined {
   if (caPem === undefined) return checkValidity(leaf, wallMs, 'it')
   const trusted = trustedAuthorities(requireCertificates(caPem, 'The CA'))
-  return checkChain({ leaf, presented, trusted, nowMs: wallMs })
+  const path = findPath({ leaf, presented, trusted, nowMs: wallMs })
+  return 'problem' in path ? path : undefined
 }
 
 function checkName(

@@ -46,6 +46,8 @@ export class RevocationSources {
   readonly #dependencies: RevocationSourcesDependencies
   readonly #options: RevokedConfig
   readonly #files: FileWatch
+  /** The sources on disk, each with the function that reads it. */
+  readonly #local: { readonly path: string; readonly read: () => Promise<void> }[] = []
   readonly #fetched = new Map<string, FetchedFile>()
   /** The configured CRL sources, by key. */
   readonly #sources: ReadonlyMap<string, string>
@@ -67,12 +69,14 @@ export class RevocationSources {
     ]
     this.#sources = new Map(options.crl?.map((source) => [keyOf(source), source]))
     this.#files = new FileWatch(dependencies.scheduler)
+    const { file } = options
+    if (file !== undefined) this.#local.push({ path: file, read: () => this.#readFile(file) })
     for (const source of options.crl ?? []) {
       if (isUrl(source) && URL.canParse(source)) {
         this.#fetched.set(source, new FetchedFile(source, revocationListBytesMax))
       } else if (/^\s*\w{2,}:\/\//.test(source)) {
         throw configInvalid(`${nameOf(source)} is neither a path nor a valid http or https URL.`)
-      }
+      } else this.#local.push({ path: source, read: () => this.#readList(source) })
     }
   }
 
@@ -156,18 +160,15 @@ export class RevocationSources {
    * no list. Other failures are retried.
    */
   async start(previous: RevocationSources): Promise<void> {
-    const { file, crl = [], crlRequired } = this.#options
-    const paths = crl.filter((source) => !isUrl(source))
+    const { crlRequired } = this.#options
     this.inherit(previous)
-    await this.#files.follow(file === undefined ? paths : [file, ...paths])
-    const load = (source: string, read: () => Promise<void>): Promise<void> =>
-      this.#hasContent(source) ? this.#tryReload(source, read) : read()
-    await Promise.all([
-      load(file ?? '', () => this.#readFile()),
-      ...paths.map((path) => load(path, () => this.#readList(path))),
-    ])
-    this.#files.onChange = () => void this.#filesChanged(paths)
-    this.#retryFiles(paths)
+    await this.#files.follow(this.#local.map(({ path }) => path))
+    const loading = this.#local.map(({ path, read }) =>
+      this.#hasContent(path) ? this.#tryReload(path, read) : read(),
+    )
+    await Promise.all(loading)
+    this.#files.onChange = () => void this.#filesChanged()
+    this.#retryFiles()
     const fetching = this.#fetchAll()
     // An unresponsive server that was already being polled must not delay a new revocation.
     const hasNewUrl = [...this.#fetched.keys()].some((url) => !previous.#fetched.has(url))
@@ -213,22 +214,17 @@ export class RevocationSources {
     this.#retry?.cancel()
   }
 
-  async #filesChanged(paths: readonly string[]): Promise<void> {
-    const { file } = this.#options
-    await Promise.all([
-      this.#tryReload(file ?? '', () => this.#readFile()),
-      ...paths.map((path) => this.#tryReload(path, () => this.#readList(path))),
-    ])
+  async #filesChanged(): Promise<void> {
+    await Promise.all(this.#local.map(({ path, read }) => this.#tryReload(path, read)))
     this.#changed()
-    this.#retryFiles(paths)
+    this.#retryFiles()
   }
 
-  #retryFiles(paths: readonly string[]): void {
-    const { file } = this.#options
+  #retryFiles(): void {
     this.#retry?.cancel()
-    const isUnread = [file ?? '', ...paths].some((path) => this.#problems.has(path))
+    const isUnread = this.#local.some(({ path }) => this.#problems.has(path))
     if (!isUnread || this.#closing.signal.aborted) return
-    this.#retry = this.#dependencies.scheduler.after(retryMs, () => void this.#filesChanged(paths))
+    this.#retry = this.#dependencies.scheduler.after(retryMs, () => void this.#filesChanged())
   }
 
   async #fetchAll(): Promise<void> {
@@ -268,9 +264,7 @@ export class RevocationSources {
     }
   }
 
-  async #readFile(): Promise<void> {
-    const { file } = this.#options
-    if (file === undefined) return
+  async #readFile(file: string): Promise<void> {
     const where = `revoked.file (${file})`
     try {
       const { cluster, canNamePeer } = this.#dependencies

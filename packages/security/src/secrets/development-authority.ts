@@ -101,8 +101,7 @@ export async function withDirectoryLock<T>(
   lockWaitMs: number | undefined,
   work: () => Promise<T>,
 ): Promise<T> {
-  const given = lockWaitMs === undefined ? {} : { developmentLockWaitMs: lockWaitMs }
-  const { developmentLockWaitMs } = securityOptions.parse(given)
+  const { developmentLockWaitMs } = securityOptions.parse({ developmentLockWaitMs: lockWaitMs })
   await ensurePrivateDirectory(directory)
   try {
     return await withFileLock(join(directory, lockFile), developmentLockWaitMs, work)

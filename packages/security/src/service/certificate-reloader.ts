@@ -20,8 +20,8 @@ const retryMs = 10_000
 /** The poll interval for secret sources, which do not signal changes. */
 const sourcePollMs = 300_000
 
-export interface CertificateReloaderDependencies {
-  readonly credentials: Pick<Credentials, 'fileState' | 'reloadIdentity'>
+export interface CertificateDependencies {
+  readonly credentials: Pick<Credentials, 'fileState' | 'reloadIdentity' | 'selfIssuedAt'>
   readonly current: () => Identity
   /** Switches all connections to a new identity. */
   readonly apply: (identity: Identity) => void
@@ -34,7 +34,7 @@ export interface CertificateReloaderDependencies {
 export class CertificateReloader {
   /** The reason why the changed identity files cannot be used, or null. */
   problem: string | null = null
-  readonly #dependencies: CertificateReloaderDependencies
+  readonly #dependencies: CertificateDependencies
   readonly #files: FileWatch
   #config: SecurityConfig
   #retryTimer: TimerHandle | null = null
@@ -43,7 +43,7 @@ export class CertificateReloader {
   #queue: Promise<unknown> = Promise.resolve()
   #closed = false
 
-  constructor(config: SecurityConfig, dependencies: CertificateReloaderDependencies) {
+  constructor(config: SecurityConfig, dependencies: CertificateDependencies) {
     this.#dependencies = dependencies
     this.#config = config
     this.#files = new FileWatch(dependencies.scheduler)

@@ -1,35 +1,19 @@
-import {
-  type Audit,
-  afterCoarse,
-  type Logger,
-  type Scheduler,
-  type TimerHandle,
-} from '@nodosum/kernel'
+import { afterCoarse, type TimerHandle } from '@nodosum/kernel'
 import { errorFields } from '@nodosum/kernel/internal'
 import { localRecord } from '../core/audit-records.ts'
-import type { Identity } from '../ports.ts'
-import type { Credentials } from './credentials.ts'
+import type { CertificateDependencies } from './certificate-reloader.ts'
 
 /** The wall clock is polled, because a long timer would miss a clock step or a suspended machine. */
 const pollMs = 1_000
 
 const retryMs = 10_000
 
-interface CertificateRenewalDependencies {
-  readonly credentials: Pick<Credentials, 'selfIssuedAt'>
-  readonly current: () => Identity
-  readonly apply: (identity: Identity) => void
-  readonly audit: Audit
-  readonly scheduler: Scheduler
-  readonly logger: Logger
-}
-
 /** Renews a self-issued certificate. It waits for no file or secret source, so their outage cannot expire it. */
 export class CertificateRenewal {
-  readonly #dependencies: CertificateRenewalDependencies
+  readonly #dependencies: CertificateDependencies
   #timer: TimerHandle | null = null
 
-  constructor(dependencies: CertificateRenewalDependencies) {
+  constructor(dependencies: CertificateDependencies) {
     this.#dependencies = dependencies
     if (dependencies.credentials.selfIssuedAt !== undefined) this.#pollAfter(pollMs)
   }

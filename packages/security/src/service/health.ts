@@ -78,22 +78,10 @@ function expiryProblems(identity: Identity, wallMs: number): HealthProblem[] {
     )
       return []
     const end = new Date(dates.notAfterMs).toISOString()
-    return leftMs > 0
-      ? [
-          {
-            title: `A ${kind} certificate expires soon`,
-            detail: `${name} expires at ${end}`,
-            remedy,
-          },
-        ]
-      : [
-          {
-            title: `A ${kind} certificate has expired`,
-            detail: `${name} expired at ${end}`,
-            remedy,
-            severity: 'critical',
-          },
-        ]
+    const isExpired = leftMs <= 0
+    const title = `A ${kind} certificate ${isExpired ? 'has expired' : 'expires soon'}`
+    const detail = `${name} ${isExpired ? 'expired' : 'expires'} at ${end}`
+    return [isExpired ? { title, detail, remedy, severity: 'critical' } : { title, detail, remedy }]
   })
 }
 

@@ -8,10 +8,10 @@ import type {
   PeerIdentity,
   Scheduler,
 } from '@nodosum/kernel'
-import type { ServerRules } from '@nodosum/kernel/internal'
 import {
   type AuditAction,
   type ControlAccess,
+  type ServerRules,
   silentAudit,
   type TableSizes,
 } from '@nodosum/kernel/internal'
