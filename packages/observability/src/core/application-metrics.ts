@@ -1,13 +1,5 @@
-import type { ApplicationStats } from '../ports.ts'
-import {
-  by,
-  byReason,
-  inSeconds,
-  type Metric,
-  type Reading,
-  type Sample,
-  single,
-} from './metric.ts'
+import type { MetricsSnapshot } from '../ports.ts'
+import { by, byReason, inSeconds, type Metric, perApplication, single } from './metric.ts'
 
 /**
  * Drop reasons whose series are initialized to zero. Prometheus sees no increase in a series that first
@@ -34,179 +26,152 @@ const endedFromStart = {
   request_timeout: 0,
 }
 
-/** Reads samples from each application and adds its name as a label. */
-function each(read: (application: ApplicationStats) => readonly Sample[]) {
-  return ({ snapshot }: Reading): readonly Sample[] =>
-    Object.entries(snapshot.applications ?? {}).flatMap(([application, numbers]) =>
-      read(numbers).map(({ labels, value }) => ({ labels: { application, ...labels }, value })),
-    )
-}
+const applicationsOf = ({ applications }: MetricsSnapshot) => applications
 
-export const applicationMetrics: readonly Metric[] = [
+export const applicationMetrics: readonly Metric[] = perApplication(applicationsOf, [
   {
     name: 'nodosum_messages_sent_total',
     type: 'counter',
     help: 'Messages accepted for sending.',
-    labels: ['application'],
-    samples: each(({ messages }) => single(messages.sent)),
+    samples: ({ messages }) => single(messages.sent),
   },
   {
     name: 'nodosum_messages_received_total',
     type: 'counter',
     help: 'Messages received.',
-    labels: ['application'],
-    samples: each(({ messages }) => single(messages.received)),
+    samples: ({ messages }) => single(messages.received),
   },
   {
     name: 'nodosum_messages_refused_total',
     type: 'counter',
     help: 'Messages refused before acceptance, for example with BACKPRESSURE.',
-    labels: ['application'],
-    samples: each(({ messages }) => single(messages.refused)),
+    samples: ({ messages }) => single(messages.refused),
   },
   {
     name: 'nodosum_messages_dropped_total',
     type: 'counter',
     help: 'Accepted messages that were not delivered, by error code. A broadcast counts once per receiver.',
-    labels: ['application', 'reason'],
-    samples: each(({ messages }) =>
-      by('reason', { ...droppedFromStart, ...byReason(messages.dropped) }),
-    ),
+    labels: ['reason'],
+    samples: ({ messages }) => by('reason', { ...droppedFromStart, ...byReason(messages.dropped) }),
   },
   {
     name: 'nodosum_messages_lost_total',
     type: 'counter',
     help: 'Accepted messages whose receiver was lost before confirming them. They may or may not have been handled.',
-    labels: ['application'],
-    samples: each(({ messages }) => single(messages.unknown)),
+    samples: ({ messages }) => single(messages.unknown),
   },
   {
     name: 'nodosum_message_size_bytes',
     type: 'histogram',
     help: 'Payload size of sent messages.',
-    labels: ['application'],
-    samples: each(({ messages }) => single(messages.payloadBytes)),
+    samples: ({ messages }) => single(messages.payloadBytes),
   },
   {
     name: 'nodosum_message_latency_seconds',
     type: 'histogram',
     help: 'Time from accepting a message until the sender learns that its handler has started. If several messages are in flight on a lane, only the first is measured.',
-    labels: ['application'],
-    samples: each(({ messages }) => single(inSeconds(messages.latencyMs))),
+    samples: ({ messages }) => single(inSeconds(messages.latencyMs)),
   },
   {
     name: 'nodosum_requests_total',
     type: 'counter',
     help: 'Finished outgoing requests, by status: ok or the error code. Excludes streaming calls.',
-    labels: ['application', 'status'],
-    samples: each(({ requests }) =>
+    labels: ['status'],
+    samples: ({ requests }) =>
       by('status', { ok: requests.answered, ...endedFromStart, ...byReason(requests.failed) }),
-    ),
   },
   {
     name: 'nodosum_request_duration_seconds',
     type: 'histogram',
     help: 'Duration of outgoing requests, including all attempts.',
-    labels: ['application'],
-    samples: each(({ requests }) => single(inSeconds(requests.durationMs))),
+    samples: ({ requests }) => single(inSeconds(requests.durationMs)),
   },
   {
     name: 'nodosum_request_size_bytes',
     type: 'histogram',
     help: 'Payload size of each sent attempt of a request or streaming call.',
-    labels: ['application'],
-    samples: each(({ requestBytes }) => single(requestBytes)),
+    samples: ({ requestBytes }) => single(requestBytes),
   },
   {
     name: 'nodosum_request_retries_total',
     type: 'counter',
     help: 'Request retries.',
-    labels: ['application'],
-    samples: each(({ retries }) => single(retries)),
+    samples: ({ retries }) => single(retries),
   },
   {
     name: 'nodosum_request_hedges_total',
     type: 'counter',
     help: 'Second attempts of idempotent requests whose node was silent or had failed. They also count as retries.',
-    labels: ['application'],
-    samples: each(({ hedges }) => single(hedges)),
+    samples: ({ hedges }) => single(hedges),
   },
   {
     name: 'nodosum_pending_requests',
     type: 'gauge',
     aggregator: 'sum',
     help: 'Outgoing requests in flight.',
-    labels: ['application'],
-    samples: each(({ requests }) => single(requests.pending)),
+    samples: ({ requests }) => single(requests.pending),
   },
   {
     name: 'nodosum_waiting_requests',
     type: 'gauge',
     aggregator: 'sum',
     help: 'Requests queued for a handler on this node.',
-    labels: ['application'],
-    samples: each(({ requestsWaiting }) => single(requestsWaiting)),
+    samples: ({ requestsWaiting }) => single(requestsWaiting),
   },
   {
     name: 'nodosum_requests_shed_total',
     type: 'counter',
     help: 'Requests and streams that this node rejected because it would have answered them too late.',
-    labels: ['application'],
-    samples: each(({ requestsShed }) => single(requestsShed)),
+    samples: ({ requestsShed }) => single(requestsShed),
   },
   {
     name: 'nodosum_handlers_running',
     type: 'gauge',
     aggregator: 'sum',
     help: 'Handlers running on this node.',
-    labels: ['application', 'kind'],
-    samples: each(({ messagesRunning, requestsRunning, streamsRunning }) =>
+    labels: ['kind'],
+    samples: ({ messagesRunning, requestsRunning, streamsRunning }) =>
       by('kind', { message: messagesRunning, request: requestsRunning, stream: streamsRunning }),
-    ),
   },
   {
     name: 'nodosum_handler_errors_total',
     type: 'counter',
     help: 'Handler errors on this node.',
-    labels: ['application'],
-    samples: each(({ handlerErrors }) => single(handlerErrors)),
+    samples: ({ handlerErrors }) => single(handlerErrors),
   },
   {
     name: 'nodosum_access_denied_total',
     type: 'counter',
     help: 'Calls that the access rules denied on this node, or would have denied in a dry run.',
-    labels: ['application', 'dry_run'],
-    samples: each(({ denied }) => by('dry_run', { false: denied.refused, true: denied.dryRun })),
+    labels: ['dry_run'],
+    samples: ({ denied }) => by('dry_run', { false: denied.refused, true: denied.dryRun }),
   },
   {
     name: 'nodosum_error_budget_burn',
     type: 'gauge',
     help: 'Unanswered requests divided by the number that the error budget allows. The budget is exhausted at 1.',
-    labels: ['application'],
     merge: 'max',
-    samples: each(({ errorBudget }) => single(errorBudget.burn)),
+    samples: ({ errorBudget }) => single(errorBudget.burn),
   },
   {
     name: 'nodosum_peer_error_budget_burn',
     type: 'gauge',
     help: 'Unanswered requests to one peer divided by the number that the error budget allows. Only peers with an exhausted budget have a series.',
-    labels: ['application', 'peer'],
+    labels: ['peer'],
     merge: 'max',
-    samples: each(({ peerErrorBudgets }) =>
+    samples: ({ peerErrorBudgets }) =>
       peerErrorBudgets
         .filter(({ burn }) => burn >= 1)
         .map(({ peer, burn }) => ({ labels: { peer }, value: burn })),
-    ),
   },
   {
     name: 'nodosum_request_breakers_open',
     type: 'gauge',
     help: '1 for each peer whose request circuit breaker is open. Other peers have no series.',
-    labels: ['application', 'peer'],
-    samples: each(({ breakers }) =>
+    labels: ['peer'],
+    samples: ({ breakers }) =>
       breakers
         .filter(({ state }) => state === 'open')
         .map(({ peer }) => ({ labels: { peer }, value: 1 })),
-    ),
   },
-]
+])

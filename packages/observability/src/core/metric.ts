@@ -47,6 +47,39 @@ export interface Metric {
   readonly samples: (reading: Reading) => readonly Sample[]
 }
 
+/** A metric that is read from each of several parts of a node, such as its applications. */
+interface PartMetric<Part> extends Omit<Metric, 'samples'> {
+  readonly samples: (part: Part, reading: Reading) => readonly Sample[]
+}
+
+/** Gives each part its own series. The labels that identify it precede those of a metric. */
+export function perPart<Part>(
+  names: readonly string[],
+  partsOf: (snapshot: MetricsSnapshot) => readonly (readonly [Labels, Part])[],
+  metrics: readonly PartMetric<Part>[],
+): readonly Metric[] {
+  return metrics.map((metric) => ({
+    ...metric,
+    labels: [...names, ...(metric.labels ?? [])],
+    samples: (reading) =>
+      partsOf(reading.snapshot).flatMap(([own, part]) =>
+        metric
+          .samples(part, reading)
+          .map(({ labels, value }) => ({ labels: { ...own, ...labels }, value })),
+      ),
+  }))
+}
+
+/** Like `perPart`, for stats that are keyed by application. */
+export function perApplication<Stats>(
+  statsOf: (snapshot: MetricsSnapshot) => Readonly<Record<string, Stats>> | undefined,
+  metrics: readonly PartMetric<Stats>[],
+): readonly Metric[] {
+  const partsOf = (snapshot: MetricsSnapshot): [Labels, Stats][] =>
+    Object.entries(statsOf(snapshot) ?? {}).map(([application, stats]) => [{ application }, stats])
+  return perPart(['application'], partsOf, metrics)
+}
+
 /** Returns one series without labels, or no series if the value is undefined. */
 export function single(value: number | HistogramSnapshot | undefined): readonly Sample[] {
   return value === undefined ? [] : [{ labels: {}, value }]
