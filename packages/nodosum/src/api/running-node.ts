@@ -84,7 +84,7 @@ export class RunningNode implements Node {
   readonly #adminUrl: string | null
   readonly #undelivered = new Set<(message: Undelivered) => void>()
   readonly #changes = new ChangeFeeds()
-  #resolveClosed: (reason: CloseReason) => void = () => undefined
+  readonly #whenClosed = Promise.withResolvers<CloseReason>()
   /** The current configuration; `layers.config` is the initial one. */
   #config: NodeConfig
   #label: ConfigurationLabel
@@ -112,9 +112,7 @@ export class RunningNode implements Node {
     this.publish = topics.publish
     this.subscribe = topics.subscribe
     this.subscribers = topics.subscribers
-    this.closed = new Promise((resolve) => {
-      this.#resolveClosed = resolve
-    })
+    this.closed = this.#whenClosed.promise
     layers.membership.onConflict = (error) => this.fail(error)
     layers.tableOwners.add(this.#changes)
   }
@@ -472,7 +470,7 @@ export class RunningNode implements Node {
       logger.error({ event: 'close.failed', ...errorFields(error) }, 'a component failed to close')
     }
     logger.info({ event: 'node.closed' }, 'the node is closed')
-    this.#resolveClosed(reason)
+    this.#whenClosed.resolve(reason)
   }
 
   isClosing(): boolean {

@@ -45,6 +45,14 @@ import { withProfileDefaults } from './profile-defaults.ts'
 const name = (what: string, check: (value: unknown) => boolean): ZodType<string, string> =>
   z.string().refine(check, { error: `${what}: 1 to 64 characters of A-Z a-z 0-9 . _ -` })
 
+const hook = <Hook>(type: string, parameters: string): ZodType<Hook, Hook> =>
+  z
+    .custom<Hook>(
+      (value) => typeof value === 'function',
+      `must be a function that takes ${parameters}`,
+    )
+    .meta({ 'x-nodosum-type': type })
+
 const cohortName = name('cohort name', isClusterName)
 
 const security = securitySchemas((id) => isInternal(id) && !mayHaveRules(id))
@@ -259,39 +267,20 @@ const table = defineOptions({
           'The contracts whose jobs subscribe to events. Give every process the same list, whatever it implements.',
         ),
       middleware: z
-        .array(
-          z
-            .custom<Middleware>(
-              (value) => typeof value === 'function',
-              'must be a function that takes (call, next)',
-            )
-            .meta({ 'x-nodosum-type': 'Middleware' }),
-        )
+        .array(hook<Middleware>('Middleware', '(call, next)'))
         .max(64)
         .optional()
         .describe(
           'Functions (call, next) that run around every handler of requests, messages, jobs, streams and schedules, outermost first. At most 64.',
         ),
       outgoingMiddleware: z
-        .array(
-          z
-            .custom<OutgoingMiddleware>(
-              (value) => typeof value === 'function',
-              'must be a function that takes (call, next)',
-            )
-            .meta({ 'x-nodosum-type': 'OutgoingMiddleware' }),
-        )
+        .array(hook<OutgoingMiddleware>('OutgoingMiddleware', '(call, next)'))
         .max(64)
         .optional()
         .describe(
           'Functions (call, next) that run around every request, send, broadcast and stream that this node starts, outermost first. At most 64.',
         ),
-      onError: z
-        .custom<ErrorHook>(
-          (value) => typeof value === 'function',
-          'must be a function that takes (error, call)',
-        )
-        .meta({ 'x-nodosum-type': 'ErrorHook' })
+      onError: hook<ErrorHook>('ErrorHook', '(error, call)')
         .optional()
         .describe(
           'Error hook (error, call): receives each failure of a handler or its middleware, in the async context of that handler. Errors that a contract declares, and aborts of cancelled calls, are not reported.',
@@ -329,12 +318,7 @@ const table = defineOptions({
         .describe(
           'Encrypts jobs and dead letters with AES-256-GCM. current() returns the active key as { id, secret }, and byId(id) returns the 32-byte secret of any key in use. Nodes that share a database need the same keys. Existing plaintext jobs stay readable. Default: no encryption.',
         ),
-      admit: z
-        .custom<Admit>(
-          (value) => typeof value === 'function',
-          'must be a function that takes a member',
-        )
-        .meta({ 'x-nodosum-type': '(member: Member) => string | null' })
+      admit: hook<Admit>('(member: Member) => string | null', 'a member')
         .optional()
         .describe(
           'Admission hook: returns a reason to reject a node, or null. A rejected node fails with JOIN_REFUSED and that reason. Use the same function on all nodes. Default: admits any node with the gossip key and a valid certificate.',

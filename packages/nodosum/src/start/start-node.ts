@@ -88,10 +88,7 @@ const triedMax = 3
  * every attempt fails on a certificate; `NODE_ID_CONFLICT`, `CANCELLED`
  */
 async function openFirstSession(
-  layers: Pick<
-    Layers,
-    'membership' | 'relays' | 'hubs' | 'security' | 'sessions' | 'nodeId' | 'scheduler' | 'random'
-  >,
+  layers: Layers,
   options: { readonly timeoutMs: number; readonly signal: AbortSignal | undefined },
 ): Promise<void> {
   const { membership, relays, hubs, security, sessions, nodeId, scheduler, random } = layers

@@ -1,7 +1,6 @@
 import type { HostPort, Random, Scheduler } from '@nodosum/kernel'
 import { formatHostPort } from '@nodosum/kernel/internal'
 import type { PortAnswer } from '@nodosum/membership'
-import { ask } from '@nodosum/streams/internal'
 import {
   type LinkQuality,
   type SimulatedMesh,
@@ -13,7 +12,7 @@ import {
 import { simulatedIdentity } from '@nodosum/testkit/internal'
 import { ConnectionPool, type UdpPort } from '@nodosum/transport'
 import { Cleanup } from '../wiring/cleanup.ts'
-import type { Network, NetworkParts } from '../wiring/system-network.ts'
+import { type Network, type NetworkParts, oneOffQueries } from '../wiring/system-network.ts'
 import { testAuthority } from './test-credentials.ts'
 
 /** Conditions of the simulated network. */
@@ -126,18 +125,7 @@ export class MemoryNetwork {
       tcpPort: listen.port,
       dialsFirst: transport.kind,
       quicProblem: null,
-      identify: async (address, signal) => {
-        const connection = await transport.connect(address, { signal })
-        void connection.close({ reason: 'asked who is here' })
-        return connection.peer.nodeId
-      },
-      ask: async (address, question, signal) => {
-        const connection = await transport.connect(address, { signal })
-        const timeoutMs = dependencies.config.layers.streams.helloTimeoutMs
-        return await ask(question, { connection, scheduler, timeoutMs }).finally(
-          () => void connection.close({ reason: 'answered' }),
-        )
-      },
+      ...oneOffQueries(transport, dependencies),
       overStreams: null,
       expectIdentity: true,
       checkPort: async (address) => this.#probePort(listen.host, address),

@@ -1,25 +1,15 @@
 import type { PeerIdentity } from '@nodosum/kernel'
-import type { MembershipService } from '@nodosum/membership'
-import type { NodeSecurity } from '@nodosum/security'
 import type { PeerSecurity } from '@nodosum/security/internal'
 import type { AttachedConnection, Session } from '@nodosum/streams'
 import { FullMesh } from '@nodosum/topology/internal'
-import type { ConnectionPool } from '@nodosum/transport'
-import type { Base } from './base.ts'
 import { hasUserTraffic, useOf } from './connection-use.ts'
-import type { Messaging } from './messaging.ts'
-import type { Sessions } from './sessions.ts'
+import type { Constructed } from './constructed.ts'
 
 /** Lets each layer follow membership, and hands each session and its connection to the layers that use them. */
-export function connectEvents(
-  { config, nodeId, scheduler, random, cleanup }: Base,
-  { trust }: NodeSecurity,
-  pool: ConnectionPool,
-  membership: MembershipService,
-  { sessions, relays, hubs, open }: Sessions,
-  { messaging }: Messaging,
-  peerSecurity: PeerSecurity,
-): void {
+export function connectEvents(node: Constructed, peerSecurity: PeerSecurity): void {
+  const { config, nodeId, scheduler, random, cleanup, membership, messaging } = node
+  const { sessions, relays, hubs, open } = node
+  const { pool } = node.network
   // From the bottom up, so that each layer finds those below it up to date.
   pool.follow(membership)
   relays?.pool.follow(membership)
@@ -31,7 +21,7 @@ export function connectEvents(
     options: { ...layers.topology, connectAheadMax, connectionsMax: layers.pool.connectionsMax },
     mayDial: (peer) =>
       sessions.get(peer)?.attached == null &&
-      !trust.refuses(peer) &&
+      !node.security.trust.refuses(peer) &&
       hubs?.mayOpenAhead(peer) !== false &&
       relays?.topology.mayConnect(peer) !== false,
   })

@@ -1,21 +1,13 @@
 import type { ControlChannel, NodeId } from '@nodosum/kernel'
-import { type MembershipService, SessionFallback } from '@nodosum/membership'
+import { SessionFallback } from '@nodosum/membership'
 import { forwardingApplication, gossipApplication } from '../base/internal-applications.ts'
-import type { Base } from './base.ts'
-import type { Messaging } from './messaging.ts'
+import type { Constructed } from './constructed.ts'
 import type { NetworkHooks } from './network.ts'
-import type { Sessions } from './sessions.ts'
-import type { Network } from './system-network.ts'
 
 /** Lets gossip travel over sessions where UDP is blocked, and tells the network where members are. */
-export function connectMembership(
-  { config, scheduler, logger, cleanup, tableOwners }: Base,
-  network: Network,
-  hooks: NetworkHooks,
-  membership: MembershipService,
-  { sessions, relays, hubs }: Sessions,
-  { messaging, directory }: Messaging,
-): void {
+export function connectMembership(node: Constructed, hooks: NetworkHooks): void {
+  const { config, scheduler, logger, cleanup, tableOwners } = node
+  const { network, membership, sessions, relays, hubs, messaging, directory } = node
   /** Gossip must also reach peers that membership considers failed or does not know yet. */
   const channelOf = (name: string): Pick<ControlChannel, 'trySend' | 'onMessage'> => {
     const application = messaging.application(name)

@@ -13,22 +13,13 @@ export interface Messaging {
 }
 
 export function createMessaging(
-  {
-    config,
-    ports,
-    nodeId,
-    bootId,
-    scheduler,
-    random,
-    logger,
-    cleanup,
-    beforeLeave,
-    tableOwners,
-  }: Base,
+  base: Base,
   security: NodeSecurity,
   membership: MembershipService,
   { sessions, afterSessions }: Sessions,
 ): Messaging {
+  const { config, ports, nodeId, bootId, scheduler, random, logger } = base
+  const { cleanup, beforeLeave, tableOwners } = base
   const { accessRules, servers, trust } = security
   const directory = new ClusterDirectory({
     self: nodeId,

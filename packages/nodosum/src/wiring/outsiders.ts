@@ -1,15 +1,10 @@
 import { Outsiders } from '@nodosum/discovery/internal'
-import type { MembershipService } from '@nodosum/membership'
-import type { Base } from './base.ts'
-import type { Messaging } from './messaging.ts'
+import type { Constructed } from './constructed.ts'
 
 /** Returns null unless the node has `join.alone` as its only way to find a cluster, and a table of nodes. */
-export function createOutsiders(
-  { config, nodeId, bootId, scheduler, logger, cleanup }: Base,
-  membership: MembershipService,
-  { messaging, directory }: Messaging,
-): Outsiders | null {
-  const { join, discovery, profile, client, store, cluster, voters } = config
+export function createOutsiders(node: Constructed): Outsiders | null {
+  const { nodeId, bootId, scheduler, logger, cleanup, membership, messaging, directory } = node
+  const { join, discovery, profile, client, store, cluster, voters } = node.config
   if (join.alone !== true || discovery !== undefined || profile === 'development' || client)
     return null
   const registry = store?.openRegistry?.({ cluster })

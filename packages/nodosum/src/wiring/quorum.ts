@@ -1,29 +1,18 @@
-import type { ForeignMembers } from '@nodosum/discovery/internal'
-import type { JobService } from '@nodosum/jobs'
 import type { ApplicationId, NodeId } from '@nodosum/kernel'
 import type { Quorum } from '@nodosum/quorum'
-import type { NodeSecurity } from '@nodosum/security'
 import { openVoterDisk } from '@nodosum/store/facade/internal'
 import {
   isSharedStore,
   lockStoreApplication,
   quorumApplication,
 } from '../base/internal-applications.ts'
-import type { Base } from './base.ts'
-import type { Membership } from './membership.ts'
-import type { Messaging } from './messaging.ts'
-import type { Sessions } from './sessions.ts'
+import type { Constructed } from './constructed.ts'
 
 /** Resolves to null if the node has neither voters nor a store for locks. */
-export async function startQuorum(
-  { config, ports, nodeId, bootId, scheduler, random, logger, cleanup, tableOwners }: Base,
-  { credentials, access }: NodeSecurity,
-  { membership, discovery }: Membership,
-  { messaging, directory }: Messaging,
-  jobs: JobService,
-  { sessions }: Sessions,
-  foreignMembers: ForeignMembers | null,
-): Promise<Quorum | null> {
+export async function startQuorum(node: Constructed): Promise<Quorum | null> {
+  const { config, ports, nodeId, bootId, scheduler, random, logger, cleanup, tableOwners } = node
+  const { membership, discovery, sessions, messaging, directory, jobs, foreignMembers } = node
+  const { credentials, access } = node.security
   const { voters, dataDirectory, store, layers } = config
   // Voters respond only to members.
   if (config.client && voters !== undefined) return null

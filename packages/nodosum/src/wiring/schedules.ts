@@ -1,23 +1,12 @@
-import type { JobService } from '@nodosum/jobs'
 import { ScheduleService } from '@nodosum/jobs/schedules'
 import { NodosumError } from '@nodosum/kernel'
 import type { Quorum } from '@nodosum/quorum'
-import type { NodeSecurity } from '@nodosum/security'
 import { memoryStoreApplication } from '../base/internal-applications.ts'
-import type { Base } from './base.ts'
-import type { Membership } from './membership.ts'
-import type { Messaging } from './messaging.ts'
-import type { Sessions } from './sessions.ts'
+import type { Constructed } from './constructed.ts'
 
-export function createSchedules(
-  { config, nodeId, scheduler, logger, cleanup }: Base,
-  { audit }: NodeSecurity,
-  { membership }: Membership,
-  { messaging }: Messaging,
-  jobs: JobService,
-  { sessions }: Sessions,
-  quorum: Quorum,
-): ScheduleService {
+export function createSchedules(node: Constructed, quorum: Quorum): ScheduleService {
+  const { config, nodeId, scheduler, logger, cleanup, membership, sessions, messaging, jobs } = node
+  const { audit } = node.security
   let hasStore = config.store !== undefined || config.dataDirectory !== undefined
   const requireStore = (): void => {
     if (hasStore) return

@@ -1,7 +1,5 @@
-import type { MembershipService } from '@nodosum/membership'
 import { type NodeSecurity, openNodeSecurity } from '@nodosum/security'
 import type { Credentials, PeerSecurity } from '@nodosum/security/internal'
-import type { ConnectionPool } from '@nodosum/transport'
 import {
   bansApplication,
   keysApplication,
@@ -10,8 +8,7 @@ import {
 import { ineffectiveOptions } from '../config/ineffective-options.ts'
 import { lockAuditFile } from './audit-lock.ts'
 import type { Base } from './base.ts'
-import type { Messaging } from './messaging.ts'
-import type { Sessions } from './sessions.ts'
+import type { Constructed } from './constructed.ts'
 
 export async function openSecurity(
   { config, bootId, scheduler, logger, cleanup, tableOwners }: Base,
@@ -35,14 +32,10 @@ export async function openSecurity(
   return security
 }
 
-export function connectSecurity(
-  { cleanup, tableOwners }: Base,
-  security: NodeSecurity,
-  pool: ConnectionPool,
-  membership: MembershipService,
-  { sessions, relays, hubs, open }: Sessions,
-  { messaging, directory }: Messaging,
-): PeerSecurity {
+export function connectSecurity(node: Constructed): PeerSecurity {
+  const { cleanup, tableOwners, security, membership, messaging, directory } = node
+  const { sessions, relays, hubs, open } = node
+  const { pool } = node.network
   const peerSecurity = security.connect({
     keysChannel: messaging.application(keysApplication),
     bansChannel: messaging.application(bansApplication),

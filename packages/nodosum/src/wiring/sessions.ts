@@ -28,23 +28,14 @@ export interface Sessions {
 }
 
 export async function openSessions(
-  {
-    config,
-    listen,
-    cluster,
-    nodeId,
-    bootId,
-    scheduler,
-    random,
-    logger,
-    cleanup,
-    tableOwners,
-  }: Base,
+  base: Base,
   { banOf, protocolViolated, refusalOfNode, ring, trust }: NodeSecurity,
   network: Network,
   hooks: NetworkHooks,
   { membership, admit }: Membership,
 ): Promise<Sessions> {
+  const { config, listen, cluster, nodeId, bootId } = base
+  const { scheduler, random, logger, cleanup, tableOwners } = base
   const self = { cluster, nodeId, bootId }
   const runtime = { scheduler, random, logger }
   const dial = async (peer: NodeId, { signal }: { signal: AbortSignal }): Promise<Connection> => {

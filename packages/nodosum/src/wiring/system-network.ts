@@ -83,19 +83,15 @@ const autoOrder = ['h2', 'quic'] as const
  * @throws `LISTEN_FAILED`; `TRANSPORT_UNAVAILABLE` if QUIC was requested and does not load
  */
 export async function openNetwork(parts: NetworkParts): Promise<Network> {
-  return await atFreePort(parts.listen, parts.random, (listen) =>
-    openAtOnePort({ ...parts, listen }),
-  )
-}
-
-async function openAtOnePort(parts: NetworkParts): Promise<Network> {
-  const cleanup = new Cleanup()
-  try {
-    return await open(parts, cleanup)
-  } catch (error) {
-    await cleanup.run()
-    throw error
-  }
+  return await atFreePort(parts.listen, parts.random, async (listen) => {
+    const cleanup = new Cleanup()
+    try {
+      return await open({ ...parts, listen }, cleanup)
+    } catch (error) {
+      await cleanup.run()
+      throw error
+    }
+  })
 }
 
 async function open(parts: NetworkParts, cleanup: Cleanup): Promise<Network> {
@@ -160,18 +156,7 @@ async function open(parts: NetworkParts, cleanup: Cleanup): Promise<Network> {
     tcpPort,
     dialsFirst: dialsOver[0],
     quicProblem: 'connect' in quic ? null : quic,
-    identify: async (address, signal) => {
-      const connection = await h2.connect(address, { signal })
-      void connection.close({ reason: 'identity probe' })
-      return connection.peer.nodeId
-    },
-    ask: async (address, question, signal) => {
-      const connection = await h2.connect(address, { signal })
-      const timeoutMs = config.layers.streams.helloTimeoutMs
-      return await ask(question, { connection, scheduler, timeoutMs }).finally(
-        () => void connection.close({ reason: 'answered' }),
-      )
-    },
+    ...oneOffQueries(h2, parts),
     overStreams,
     expectIdentity,
     checkPort: (address, signal) =>
@@ -179,6 +164,27 @@ async function open(parts: NetworkParts, cleanup: Cleanup): Promise<Network> {
     close: async () => {
       const failures = await cleanup.run()
       if (failures.length > 0) throw new AggregateError(failures, 'a component failed to close')
+    },
+  }
+}
+
+/** The queries that open a connection of their own, and close it after the answer. */
+export function oneOffQueries(
+  transport: Transport,
+  { config, scheduler }: NetworkParts,
+): Pick<Network, 'identify' | 'ask'> {
+  return {
+    identify: async (address, signal) => {
+      const connection = await transport.connect(address, { signal })
+      void connection.close({ reason: 'identity probe' })
+      return connection.peer.nodeId
+    },
+    ask: async (address, question, signal) => {
+      const connection = await transport.connect(address, { signal })
+      const timeoutMs = config.layers.streams.helloTimeoutMs
+      return await ask(question, { connection, scheduler, timeoutMs }).finally(
+        () => void connection.close({ reason: 'answered' }),
+      )
     },
   }
 }

@@ -1,15 +1,10 @@
 import type { HostPort } from '@nodosum/kernel'
-import type { MembershipService } from '@nodosum/membership'
-import type { MessagingService } from '@nodosum/messaging'
 import { TracerWatch } from '@nodosum/observability/internal'
-import type { Base } from './base.ts'
+import type { Constructed } from './constructed.ts'
 
 /** Traces calls as soon as the application registers an OpenTelemetry tracer. */
-export async function startTracing(
-  { nodeId, scheduler, logger, cleanup }: Base,
-  membership: MembershipService,
-  messaging: MessagingService,
-): Promise<void> {
+export async function startTracing(node: Constructed): Promise<void> {
+  const { nodeId, scheduler, logger, cleanup, membership, messaging } = node
   const addressOf = (peer: string): HostPort | undefined => {
     const [address] = membership.get(peer)?.addresses ?? []
     return address && { host: address.host, port: address.udpPort }
