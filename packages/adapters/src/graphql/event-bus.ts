@@ -83,10 +83,7 @@ export class EventBus {
   add(trigger: string, listener: Listener): void {
     this.#closed.signal.throwIfAborted()
     if (!this.#listeners.has(trigger)) this.#wanted?.add(trigger)
-    this.#listeners.set(
-      trigger,
-      (this.#listeners.get(trigger) ?? new Set<Listener>()).add(listener),
-    )
+    this.#listeners.getOrInsert(trigger, new Set()).add(listener)
   }
 
   remove(trigger: string, listener: Listener): void {

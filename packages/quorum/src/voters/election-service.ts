@@ -112,11 +112,7 @@ export class ElectionService {
   async recover(wanted: readonly string[]): Promise<readonly string[]> {
     const { voters, ask, random, logger } = this.#dependencies
     const compare = (names: readonly string[]) =>
-      this.#ask(
-        [...new Set(names)],
-        (name) => voters.compareWith(name),
-        () => false,
-      )
+      this.#ask([...new Set(names)], (name) => voters.compareWith(name))
     await compare([...voters.electorate.names, ...wanted, ...this.#sampleOthers()])
     const lost = voters.electorate
     const disks = await compare(lost.names)
@@ -134,11 +130,7 @@ export class ElectionService {
     const survivors = [...left.keys()].sort()
     const seed = (survivors[0] ?? wanted[0]) as string
     const needed = [...new Set([seed, ...wanted])]
-    const able = await this.#ask(
-      needed,
-      (name) => voters.probe(name),
-      () => false,
-    )
+    const able = await this.#ask(needed, (name) => voters.probe(name))
     const missing = needed.filter((name) => !able.has(name))
     if (missing.length > 0) {
       const message = `cannot recover with ${missing.join(', ')}: no response; start it first, with the option voters`
@@ -295,7 +287,7 @@ export class ElectionService {
     switch (action.kind) {
       case 'disks': {
         const nominate = (name: string) => voters.compareWith(name, 'nominate')
-        return Object.fromEntries(await this.#ask(action.names, nominate, () => false))
+        return Object.fromEntries(await this.#ask(action.names, nominate))
       }
       case 'keys':
         return await this.#keys(action.electorate)
@@ -359,7 +351,7 @@ export class ElectionService {
   #ask<Reply>(
     names: readonly string[],
     ask: (name: string) => Promise<Reply>,
-    isEnough: (replies: ReadonlyMap<string, Reply>) => boolean,
+    isEnough: (replies: ReadonlyMap<string, Reply>) => boolean = () => false,
   ): Promise<ReadonlyMap<string, Reply>> {
     const replies = new Map<string, Reply>()
     const { promise, resolve } = Promise.withResolvers<typeof replies>()

@@ -91,11 +91,8 @@ const answer: ZodType<PaxosResponse> = z.discriminatedUnion('kind', [
     floor: z.object({ version: count, accepted: ballot }).optional(),
     ...versioned,
   }),
-  z.object({ kind: z.literal('accepted') }),
   z.object({ kind: z.literal('outbid'), by: ballot }),
-  z.object({ kind: z.literal('outdated') }),
-  z.object({ kind: z.literal('full') }),
-  z.object({ kind: z.literal('unseated') }),
+  z.object({ kind: z.literal(['accepted', 'outdated', 'full', 'unseated']) }),
 ])
 const acquaintance: ZodType<VoterSetResponse> = z.object({ diskId: name, electorate })
 const keysPage: ZodType<KeysPage> = z.object({ keys: z.array(name), next: count.nullable() })
