@@ -6,9 +6,9 @@ import { onTestFinished } from 'vitest'
 import type { Node, NodeOptions } from '../../packages/nodosum/src/index.ts'
 import { type ClusterTime, virtualTime } from '../../packages/nodosum/src/testing/cluster-time.ts'
 import { DeliveryBook } from '../../packages/nodosum/src/testing/delivery-book.ts'
-import { MemoryLocks } from '../../packages/nodosum/src/testing/memory-locks.ts'
 import { MemoryNetwork } from '../../packages/nodosum/src/testing/memory-network.ts'
 import { TestMember, testPort } from '../../packages/nodosum/src/testing/test-member.ts'
+import { MemoryLocks } from '../../packages/nodosum/src/testing/test-stores.ts'
 
 type Table = Map<string, NodeRegistration & { renewedMs: number }>
 

@@ -17,7 +17,7 @@ import {
   unkindPath,
 } from '@nodosum/testkit'
 import { ConnectionPool, type PoolOptions } from '@nodosum/transport'
-import { useOf } from '../../packages/nodosum/src/wiring/connection-use.ts'
+import { useOf } from '../../packages/nodosum/src/wiring/connect-events.ts'
 
 const port = 7_000
 const hosts: Readonly<Record<string, string>> = { a: '10.0.0.1', b: '10.0.0.2' }

@@ -3,11 +3,10 @@ import { simulatedScheduler } from '@nodosum/testkit'
 import type { Node, NodeOptions } from 'nodosum'
 import { MessagingService } from '../../../packages/messaging/src/index.ts'
 import { DeliveryBook } from '../../../packages/nodosum/src/testing/delivery-book.ts'
-import { MemoryLocks } from '../../../packages/nodosum/src/testing/memory-locks.ts'
 import { MemoryNetwork } from '../../../packages/nodosum/src/testing/memory-network.ts'
 import { testClusterOptions } from '../../../packages/nodosum/src/testing/test-cluster-options.ts'
 import { TestMember, testPort } from '../../../packages/nodosum/src/testing/test-member.ts'
-import { TestStores } from '../../../packages/nodosum/src/testing/test-stores.ts'
+import { MemoryLocks, TestStores } from '../../../packages/nodosum/src/testing/test-stores.ts'
 
 const hangMs = 600_000
 

@@ -1,8 +1,8 @@
 import { PubSubEngine } from 'graphql-subscriptions'
 import { type Node, NodosumError } from 'nodosum'
+import type { GraphqlOptions } from './graphql/event-bus.ts'
 import { EventBus, type Listener } from './graphql/event-bus.ts'
 import { EventIterator } from './graphql/event-iterator.ts'
-import type { GraphqlOptions } from './graphql/options.ts'
 
 export type { GraphqlOptions }
 

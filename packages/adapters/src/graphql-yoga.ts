@@ -1,9 +1,9 @@
 import { setTimeout } from 'node:timers/promises'
 import { GraphQLError, versionInfo } from 'graphql'
 import { isNodosumError, type Node } from 'nodosum'
+import type { GraphqlOptions } from './graphql/event-bus.ts'
 import { EventBus } from './graphql/event-bus.ts'
 import { EventIterator } from './graphql/event-iterator.ts'
-import type { GraphqlOptions } from './graphql/options.ts'
 
 export type { GraphqlOptions }
 

@@ -3,11 +3,11 @@ import { type Node, NodosumError } from 'nodosum'
 import type { Adapter } from 'socket.io-adapter'
 import { checkOptions } from './check-options.ts'
 import { Reporter } from './reporter.ts'
+import type { SocketIoEmitterOptions, SocketIoOptions } from './socket-io/cluster-server.ts'
 import { ClusterServer } from './socket-io/cluster-server.ts'
 import { Emitter, type SocketIoEmitter } from './socket-io/emitter.ts'
 import { EmitterChannel } from './socket-io/emitter-channel.ts'
 import { type Namespace, NamespaceAdapter } from './socket-io/namespace-adapter.ts'
-import type { SocketIoEmitterOptions, SocketIoOptions } from './socket-io/options.ts'
 
 export type { SocketIoEmitter, SocketIoEmitterOptions, SocketIoOptions }
 

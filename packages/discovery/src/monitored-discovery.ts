@@ -1,6 +1,6 @@
 import type { HealthCheck, Logger } from '@nodosum/kernel'
 import { formatHostPort, type TableSizes } from '@nodosum/kernel/internal'
-import { familyProblem } from './adapters/address-families.ts'
+import { familyProblem } from './adapters/own-hosts.ts'
 import type { Discovery, Found } from './discovery.ts'
 
 /** Maximum addresses listed in `detail`. */

@@ -18,10 +18,12 @@ import {
   explainStale,
   freshMs,
   isFresh,
+  isRunning,
+  type ObservedNode,
+  Renewals,
   recordsMax,
   sharesKey,
 } from './registry-records.ts'
-import { isRunning, type ObservedNode, Renewals } from './renewals.ts'
 
 const startingIntervalMs = 500
 /** The interval while a starting node waits to see a fresh record being renewed. */

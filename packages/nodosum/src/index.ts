@@ -177,8 +177,8 @@ export type {
   Lane,
   Node,
   Payload,
+  StartingNode,
 } from './api/node.ts'
-export type { StartingNode } from './api/starting-node.ts'
 export type { Member, MemberChange } from './base/member.ts'
 export type { Admit, LogLevel, NodeOptions } from './config/node-options.ts'
 export { nodeOptions } from './config/node-schema.ts'

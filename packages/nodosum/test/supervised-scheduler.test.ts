@@ -3,7 +3,7 @@ import { Supervisor } from '@nodosum/kernel/internal'
 import { systemScheduler } from '@nodosum/kernel/node'
 import { describe, expect, it } from 'vitest'
 import { until } from '../../../tests/support/start-nodes.ts'
-import { supervisedScheduler } from '../src/wiring/supervised-scheduler.ts'
+import { supervisedScheduler } from '../src/wiring/base.ts'
 
 describe('a supervised scheduler', () => {
   it('logs and counts a timer or turn that throws, and runs the others', async () => {

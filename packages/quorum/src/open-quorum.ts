@@ -20,11 +20,10 @@ import { LockService } from './locks/lock-service.ts'
 import { type QuorumOptions, quorumOptions } from './options.ts'
 import type { AtomicDependencies, VoterDisk } from './ports.ts'
 import { Quorum } from './quorum.ts'
+import { RegisterService } from './registers/register.ts'
 import { type MessageLimits, RegisterCodec, voteLimitsOf } from './registers/register-codec.ts'
-import { RegisterService } from './registers/register-service.ts'
-import { AccessGate } from './voters/access-gate.ts'
+import { AccessGate, protectBackend } from './voters/access-gate.ts'
 import { FallbackBackend } from './voters/fallback-backend.ts'
-import { protectBackend } from './voters/protect-backend.ts'
 import { openVoting } from './voters/voting.ts'
 
 /** Options of {@link openQuorum}. */

@@ -1,7 +1,7 @@
 import { silentLogger } from '@nodosum/kernel'
 import { settle, simulatedScheduler } from '@nodosum/testkit'
 import { expect, it, vi } from 'vitest'
-import { InDoubtResolver } from '../src/atomic/in-doubt-resolver.ts'
+import { InDoubtResolver } from '../src/atomic/atomic-participant.ts'
 
 it.each([
   [2, 0],

@@ -1,3 +1,3 @@
 export type { Worker } from './adapters/worker.ts'
+export type { WorkerConfig } from './adapters/worker-resources.ts'
 export { startWorker } from './start-worker.ts'
-export type { WorkerConfig } from './worker-config.ts'

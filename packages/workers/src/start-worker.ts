@@ -2,7 +2,7 @@ import { silentLogger } from '@nodosum/kernel'
 import { findProcessManager } from './adapters/process-manager.ts'
 import { Takeover, type TakeoverDependencies } from './adapters/takeover.ts'
 import type { Worker } from './adapters/worker.ts'
-import type { WorkerConfig } from './worker-config.ts'
+import type { WorkerConfig } from './adapters/worker-resources.ts'
 
 /**
  * Calls `open` with this process's own id, ports and paths, once its predecessor has released them. `worker` is

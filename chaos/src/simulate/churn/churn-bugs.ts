@@ -1,6 +1,6 @@
 import { everyNth, type PlantedBug, replaced } from '@nodosum/testkit/internal'
+import { ResetNotices } from '../../../../packages/adapters/src/rate-limit/cluster-counters.ts'
 import { LastCounts } from '../../../../packages/adapters/src/rate-limit/last-counts.ts'
-import { ResetNotices } from '../../../../packages/adapters/src/rate-limit/reset-notices.ts'
 import { Claims } from '../../../../packages/messaging/src/state/claims.ts'
 import { EntryTable } from '../../../../packages/messaging/src/state/entry-table.ts'
 import { Handover } from '../../../../packages/messaging/src/state/handover.ts'

@@ -10,8 +10,26 @@ import {
 import { checkOptions } from '../check-options.ts'
 import { marked, type WantedLabels } from '../own-traffic.ts'
 import { Reporter } from '../reporter.ts'
-import type { GraphqlOptions } from './options.ts'
 import { decodePayload, encodePayload } from './payload.ts'
+
+/** Options of the GraphQL adapters. */
+export interface GraphqlOptions {
+  /**
+   * Adapters with the same name share their events. It is also the contract id in access rules and metrics.
+   * Default: `graphql`.
+   */
+  readonly name?: string | undefined
+  /**
+   * Called when this node may have missed events; subscriptions then stay open, so it must tell their clients. Default: they end with
+   * `ERR_NODOSUM_TOPIC_GAP`, and a process warning says so. Most clients do not subscribe again by themselves.
+   */
+  readonly onGap?: ((gap: Gap) => unknown) | undefined
+  /**
+   * Called for errors that have no caller: a failed publish in Yoga, a callback that throws, or an event that
+   * this node's `middleware` refuses. Default: a process warning.
+   */
+  readonly onError?: ((error: Error) => unknown) | undefined
+}
 
 /** Published in place of an event that is too large. It is not JSON, so no event looks like it. */
 const gapNotice = 'gap'

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import { isDate } from 'node:util/types'
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -68,4 +69,28 @@ export function isInstance(value: unknown): value is object {
 
 function hasFields(value: unknown): value is Fields {
   return Array.isArray(value) || Object.prototype.toString.call(value) === '[object Object]'
+}
+
+/** Whether an empty field has got a value, which may be a default. Zero and `false` are not empty. */
+export function wasFilled({ before, after }: ChangedField): boolean {
+  return (before === undefined || before === null || before === '') && after !== undefined
+}
+
+/** Whether text was only trimmed, changed its case, or became the date or number that it spells. */
+export function keepsMeaning({ before, after }: ChangedField): boolean {
+  if (typeof before !== 'string') return false
+  if (typeof after === 'string') {
+    const [from, to] = [foldCase(before), foldCase(after)]
+    return from.includes(to) && from.trim() === to.trim()
+  }
+  const text = before.trim()
+  if (isDate(after)) return Date.parse(text) === after.getTime()
+  if (typeof after === 'bigint') return text === String(after)
+  // `Number` takes empty text for zero, and drops digits of a large integer.
+  return text !== '' && Number(text) === after && Math.abs(after) <= Number.MAX_SAFE_INTEGER
+}
+
+/** Converts in both directions, because letters such as ß and İ change their length in one of them. */
+function foldCase(text: string): string {
+  return text.toLowerCase().toUpperCase()
 }

@@ -6,9 +6,15 @@ import {
   type ValidationPipeOptions,
 } from '@nestjs/common'
 import type { Schema } from 'nodosum'
-import { type ChangedField, changedFields, isInstance, withChanges } from './changed-field.ts'
+import {
+  type ChangedField,
+  changedFields,
+  isInstance,
+  keepsMeaning,
+  wasFilled,
+  withChanges,
+} from './changed-field.ts'
 import { invalid } from './decorators.ts'
-import { keepsMeaning, wasFilled } from './harmless-change.ts'
 import { copyOf, DeclaredFieldsPipe } from './undeclared-fields.ts'
 
 type Fields<T> = { [K in keyof T as T[K] extends (...args: never) => unknown ? never : K]: T[K] }

@@ -4,8 +4,6 @@ import type { HttpAdapterHost, ModulesContainer } from '@nestjs/core'
 import { closeOnSignals, type DrainOptions, type Node } from 'nodosum'
 import { attachHandlers } from './attach-handlers.ts'
 import { watchBootstrap } from './hook-order.ts'
-import { Shutdown } from './shutdown.ts'
-import { failTerminusProbes } from './terminus-probe.ts'
 
 interface LifecycleOptions {
   readonly drain: Omit<DrainOptions, 'server'>
@@ -108,5 +106,86 @@ export class Lifecycle {
   async close(): Promise<void> {
     await this.#shutdown?.finish()
     this.#cancelExit?.()
+  }
+}
+
+interface ShutdownOptions extends Omit<DrainOptions, 'server'> {
+  /** The application's HTTP server, if it has one. */
+  readonly http: Server | undefined
+  /** Whether one of the application's own providers has `beforeApplicationShutdown`. */
+  readonly mayDelay: boolean
+}
+
+/** Drains a node before Nest's shutdown hooks, and closes it during the last of them. */
+class Shutdown {
+  /** Resolves when `onModuleDestroy` may run. */
+  readonly handlersEnded: Promise<void>
+  readonly #hooksEnded = Promise.withResolvers<void>()
+  readonly #portClosing = Promise.withResolvers<void>()
+  readonly #closed: Promise<void>
+
+  constructor(node: Node, { http, mayDelay, ...options }: ShutdownOptions) {
+    // A drain cannot close an HTTP/2 server, so that is left to Nest.
+    const port = http?.listening && 'closeAllConnections' in http ? http : undefined
+    const closing = this.#portClosing.promise
+    const drained = Promise.withResolvers<void>()
+    const server = {
+      // The hook may be a delay that expects the port to be open, as in Terminus. Nest then closes the port.
+      ...(port && (mayDelay ? { openPort: { server: port, closing } } : { server: port })),
+      // Nest's remaining hooks run as the drain's close hooks, so they can still use the node.
+      close: (): Promise<void> => {
+        drained.resolve()
+        return this.#hooksEnded.promise
+      },
+    }
+    this.#closed = shutDown(node, { ...options, server })
+    this.handlersEnded = Promise.race([drained.promise, this.#closed])
+  }
+
+  /** Call it when Nest is about to close the port. Nest waits for all connections, but a WebSocket would never end. */
+  releasePort(): void {
+    this.#portClosing.resolve()
+  }
+
+  async finish(): Promise<void> {
+    this.#hooksEnded.resolve()
+    await this.#closed
+  }
+}
+
+async function shutDown(
+  node: Node,
+  options: DrainOptions & { server: { close(): unknown } },
+): Promise<void> {
+  try {
+    await Promise.race([node.closed, node.drain(options)])
+    // Under `closeOnSignals`, the drain has called the hook, and so does not call `close`.
+    await options.server.close()
+  } finally {
+    await node.close()
+  }
+}
+
+/**
+ * Makes the health checks of @nestjs/terminus answer 503 from now on. Terminus does that itself only in
+ * `beforeApplicationShutdown`, which runs after the drain's notice, and so too late for a load balancer.
+ *
+ * It has no public way to do it sooner, so this calls that hook on its internal `HealthCheckExecutor`, of which each
+ * import with options has its own. Without a signal, the hook only sets a flag. Nest still calls it later with the
+ * signal, and only that call waits for `gracefulShutdownTimeoutMs`.
+ */
+function failTerminusProbes(modules: readonly NestModule[]): void {
+  for (const { metatype, providers } of modules) {
+    if (metatype.name !== 'TerminusModule') continue
+    for (const { instance } of providers.values()) void failProbe(instance)
+  }
+}
+
+async function failProbe(provider: unknown): Promise<void> {
+  try {
+    if (provider?.constructor.name === 'HealthCheckExecutor')
+      await (provider as Partial<BeforeApplicationShutdown>).beforeApplicationShutdown?.()
+  } catch {
+    // A Terminus that has changed must not break the shutdown. Its probe then fails at Nest's own call.
   }
 }

@@ -1,5 +1,6 @@
 import { type Node, NodosumError, type Schema } from 'nodosum'
 import { keyedState, type LocalState } from 'nodosum/state'
+import { noticeTimeoutMs } from './cluster-counters.ts'
 import {
   applyCommand,
   type Command,
@@ -15,7 +16,6 @@ import {
   unknownScope,
 } from './counter.ts'
 import { RecentMap } from './recent-map.ts'
-import { noticeTimeoutMs } from './reset-notices.ts'
 import { throttledWarning } from './warning.ts'
 import { parseCounter, prefixLength, prefixOf, type Result } from './wire.ts'
 

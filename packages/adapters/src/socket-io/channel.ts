@@ -5,12 +5,15 @@ import { type TravelsAlone, travelsAloneOn } from './caller-headers.ts'
 import { announcesMore, maySkipServers, Reassembler } from './fragments.ts'
 import {
   addressedRooms,
+  type Command,
   commandLabels,
+  eventsTopic,
+  isForAbsentRoom,
   type Labels,
   labelsOfFragment,
+  type Message,
   roomLabel,
-} from './labels.ts'
-import { type Command, eventsTopic, isForAbsentRoom, type Message } from './messages.ts'
+} from './messages.ts'
 import { decodeRecords, encodeRecord } from './records.ts'
 import { everyServer, SendQueue } from './send-queue.ts'
 

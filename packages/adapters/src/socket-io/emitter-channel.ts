@@ -4,8 +4,15 @@ import type { Reporter } from '../reporter.ts'
 import { type TravelsAlone, travelsAloneOn } from './caller-headers.ts'
 import type { Channel } from './channel.ts'
 import { batchBytesMax, maySkipServers, toFragment } from './fragments.ts'
-import { commandLabels, type Labels, labelled, labelsOfFragment, mergeLabels } from './labels.ts'
-import { type Command, eventsTopic } from './messages.ts'
+import {
+  type Command,
+  commandLabels,
+  eventsTopic,
+  type Labels,
+  labelled,
+  labelsOfFragment,
+  mergeLabels,
+} from './messages.ts'
 import { encodeRecord } from './records.ts'
 import { everyServer, fragmentBytesMin, fullBatchBytes } from './send-queue.ts'
 

@@ -1,7 +1,7 @@
 import { AsyncResource } from 'node:async_hooks'
 import { isNodosumError, NodosumError } from 'nodosum'
 import { announcesMore, batchBytesMax, maySkipServers, toFragment } from './fragments.ts'
-import { type Labels, labelled, mergeLabels } from './labels.ts'
+import { type Labels, labelled, mergeLabels } from './messages.ts'
 import { encodeRecord } from './records.ts'
 
 /** The address of all servers. No node id is empty. */

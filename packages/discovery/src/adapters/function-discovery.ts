@@ -6,8 +6,7 @@ import { discoveryOptions } from '../options.ts'
 import { abortable } from './abortable.ts'
 import { errorText } from './error-text.ts'
 import { type HostListOptions, HostLookup } from './host-lookup.ts'
-import { parseEntries } from './parse-entries.ts'
-import { nothingFrom, type Problem, resolveSeeds } from './resolve-seeds.ts'
+import { nothingFrom, type Problem, parseEntries, resolveSeeds } from './resolve-seeds.ts'
 import { requirePort } from './seed-address.ts'
 
 /** Returns seeds as `host:port` strings or `{ host, port }` objects. May be asynchronous. */

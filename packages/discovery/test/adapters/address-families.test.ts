@@ -1,6 +1,6 @@
 import type { NetworkInterfaceInfo } from 'node:os'
 import { describe, expect, it } from 'vitest'
-import { defaultListenHost, familyProblem } from '../../src/adapters/address-families.ts'
+import { defaultListenHost, familyProblem } from '../../src/adapters/own-hosts.ts'
 
 const v4 = { family: 'IPv4', address: '10.0.0.1', internal: false } as NetworkInterfaceInfo
 const v6 = { family: 'IPv6', address: 'fd00::1', internal: false } as NetworkInterfaceInfo

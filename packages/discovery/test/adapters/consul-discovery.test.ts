@@ -8,11 +8,11 @@ import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { patienceMs } from '../../../../tools/test-support/src/patience.ts'
 import { requirePrograms } from '../../../../tools/test-support/src/system-programs.ts'
+import { nextIndex, parseConsulAnswer } from '../../src/adapters/consul-api.ts'
 import {
   type ConsulDiscoveryOptions,
   consulDiscovery,
 } from '../../src/adapters/consul-discovery.ts'
-import { nextIndex, parseConsulAnswer } from '../../src/adapters/consul-response.ts'
 import type { Discovery, Found } from '../../src/discovery.ts'
 import { startConsul } from '../consul-server.ts'
 import { errorOf } from '../errors.ts'

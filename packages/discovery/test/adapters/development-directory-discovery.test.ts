@@ -12,8 +12,10 @@ import {
   requirePrograms,
 } from '../../../../tools/test-support/src/system-programs.ts'
 import { packageFlags } from '../../../../tools/test-support/src/test-mode.ts'
-import { developmentDirectoryDiscovery } from '../../src/adapters/development-directory-discovery.ts'
-import { recordText } from '../../src/adapters/node-record.ts'
+import {
+  developmentDirectoryDiscovery,
+  recordText,
+} from '../../src/adapters/development-directory-discovery.ts'
 import type { Announcement, Found } from '../../src/discovery.ts'
 import type { DiscoveryOptions } from '../../src/options.ts'
 import { errorOf } from '../errors.ts'

@@ -6,7 +6,7 @@ import {
   parseRecord,
   recordBytesMax,
   recordText,
-} from '../../src/adapters/node-record.ts'
+} from '../../src/adapters/development-directory-discovery.ts'
 
 const record: NodeRecord = {
   nodeId: parseNodeId('shop-1'),

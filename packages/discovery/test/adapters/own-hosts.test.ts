@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest'
-import { defaultListenHost } from '../../src/adapters/address-families.ts'
-import { ownHosts } from '../../src/adapters/own-hosts.ts'
+import { defaultListenHost, ownHosts } from '../../src/adapters/own-hosts.ts'
 
 it.each<[string, Record<string, string[]>, string[], string?]>([
   ['a container', { eth0: ['172.17.0.2', 'fe80::1'] }, ['172.17.0.2']],

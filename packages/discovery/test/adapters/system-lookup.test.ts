@@ -4,8 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { directLookup, type NameSources } from '../../src/adapters/direct-lookup.ts'
-import { SystemLookup } from '../../src/adapters/system-lookup.ts'
+import { directLookup, type NameSources, SystemLookup } from '../../src/adapters/system-lookup.ts'
 
 const noSignal = new AbortController().signal
 

@@ -1,13 +1,17 @@
 import { constants } from 'node:os'
 import { types } from 'node:util'
-import { isNodosumError, NodosumError } from '@nodosum/kernel'
+import { isNodosumError, NodosumError, silentLogger } from '@nodosum/kernel'
+import { systemScheduler } from '@nodosum/kernel/node'
 import { described } from '@nodosum/kernel/options/internal'
-import { isServer, serverForms } from '../lifecycle/close-server.ts'
-import type { DrainOptions } from '../lifecycle/drain.ts'
-import { signalledNodes } from '../lifecycle/drain.ts'
-import { exitAfterFailure } from '../lifecycle/exit-after-failure.ts'
+import {
+  type ClosableApplication,
+  closeServer,
+  hasCloseHooks,
+  isServer,
+  serverForms,
+} from '../lifecycle/close-server.ts'
+import { type DrainOptions, signalledNodes } from '../lifecycle/drain.ts'
 import { isNextServer, NextServer, warnOfUnknownNextServer } from '../lifecycle/next-server.ts'
-import { onRestartSignal } from '../lifecycle/restart-signal.ts'
 import type { Node } from './node.ts'
 
 const signals = ['SIGTERM', 'SIGINT'] as const
@@ -87,4 +91,53 @@ export function closeOnSignals(node: Node, options: DrainOptions = {}): () => vo
     cancelExit?.()
     release()
   }
+}
+
+const ownListeners = new WeakSet<object>()
+
+/**
+ * Calls back on a SIGUSR2 that would otherwise have ended the process. nodemon restarts a program with that signal,
+ * but programs also use it to reopen logs or to write a report.
+ *
+ * @returns a function that removes the listener
+ */
+function onRestartSignal(callback: (signal: NodeJS.Signals) => void): () => void {
+  const release = (): void => void process.removeListener('SIGUSR2', listener)
+  const listener = (): void => {
+    if (process.listeners('SIGUSR2').every((one) => ownListeners.has(one))) callback('SIGUSR2')
+    // Libraries such as signal-exit end the process only if they find no other listener, so ours goes first.
+    else release()
+  }
+  ownListeners.add(listener)
+  if (process.platform !== 'win32') process.prependListener('SIGUSR2', listener)
+  return release
+}
+
+/** The time for open requests, close hooks and the program's own reaction, such as an error report. */
+const graceMs = 5_000
+
+/**
+ * Ends a process whose node has failed, because its caches no longer learn of changes. Returns a function that
+ * cancels what has not happened yet.
+ */
+function exitAfterFailure(server: ClosableApplication | undefined): () => void {
+  // A turn later, so that a program that awaits `node.closed` can cancel first.
+  let timer = setTimeout(() => {
+    process.exitCode ||= 1
+    timer = setTimeout(() => process.exit(), graceMs).unref()
+    // The process exits whether or not this succeeds.
+    if (server !== undefined) close(server).catch(() => undefined)
+  })
+  return () => clearTimeout(timer)
+}
+
+async function close(server: ClosableApplication): Promise<void> {
+  await closeServer(server, {
+    noticeMs: 0,
+    timeoutMs: graceMs / 2,
+    scheduler: systemScheduler(),
+    logger: silentLogger,
+    ended: new Promise(() => undefined),
+  })
+  if (hasCloseHooks(server)) await server.close()
 }

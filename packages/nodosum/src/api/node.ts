@@ -24,7 +24,7 @@ import type {
   Undelivered,
 } from '@nodosum/messaging'
 import type { KeyedState, LocalState } from '@nodosum/messaging/state'
-import type { Health, Probe } from '@nodosum/observability/health'
+import type { Health, Probe, StartingHealth } from '@nodosum/observability/health'
 import type {
   Committed,
   Lease,
@@ -304,4 +304,14 @@ export interface Node extends TypedCalls, TopicCalls, EnqueueCalls {
   /** Resolves when the node has closed, including after a fatal error. */
   readonly closed: Promise<CloseReason>
   [Symbol.asyncDispose](): Promise<void>
+}
+
+/** The promise returned by `createNode`. Its probes work immediately, and still work after it settles. */
+export interface StartingNode extends Promise<Node> {
+  /** Returns `starting` with the reasons until the promise resolves, and the node's health afterwards. */
+  health(): Health | StartingHealth
+  /** Same as `node.liveness()`. */
+  liveness(): Probe
+  /** Same as `node.readiness()`; `starting` until the promise resolves. */
+  readiness(): Probe
 }

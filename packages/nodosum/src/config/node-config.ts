@@ -1,10 +1,13 @@
 import { existsSync } from 'node:fs'
-import { defaultListenHost } from '@nodosum/discovery/internal'
+import { isIP } from 'node:net'
+import { checkAdminExposure } from '@nodosum/admin/options/internal'
+import { defaultListenHost, openDiscovery } from '@nodosum/discovery/internal'
 import { isNodosumError, NodosumError } from '@nodosum/kernel'
 import type { Environment } from '@nodosum/kernel/node'
 import { withEnvironment } from '@nodosum/kernel/node/internal'
 import { parseGossipKey } from '@nodosum/security'
-import { layerProblems } from './layer-problems.ts'
+import { parsePoolOptions } from '@nodosum/transport/internal'
+import { parseH2Options } from '@nodosum/transport-h2/internal'
 import type { NodeConfig, NodeOptions } from './node-options.ts'
 import { nodeOptions } from './node-schema.ts'
 
@@ -174,4 +177,48 @@ function findMissing(options: Partial<NodeOptions>, variables: Overrides['variab
     }
   }
   return problems
+}
+
+/** Runs the layers' own checks that need no I/O, so that their problems are reported together and early. */
+function layerProblems({ listen, discovery, admin, layers }: NodeConfig): string[] {
+  const problems = [
+    () => openDiscovery({ sources: discovery }),
+    () => parsePoolOptions(layers.pool),
+    () => parseH2Options(layers.h2),
+    () => admin && checkAdminExposure(admin),
+  ].flatMap(problemsOf)
+  if (listen?.host !== undefined && isIP(listen.host) === 0) {
+    problems.push(
+      `listen.host must be an IP address of this machine (or 0.0.0.0, ::), got ${JSON.stringify(listen.host)}`,
+    )
+  }
+  return problems
+}
+
+function problemsOf(check: () => unknown): string[] {
+  try {
+    check()
+    return []
+  } catch (error) {
+    if (!isNodosumError(error, 'ERR_NODOSUM_CONFIG_INVALID')) throw error
+    return [error.message]
+  }
+}
+
+/**
+ * Throws `CONFIG_INVALID` if the development profile would run in production.
+ * Running in a container is no evidence of production, because CI jobs and development containers do too.
+ */
+export function refuseMisplacedProfile({ profile }: NodeConfig, environment: Environment): void {
+  if (profile !== 'development') return
+  const secret = ['NODOSUM_SECRET', 'NODOSUM_SECRET_FILE'].find((name) => environment[name])
+  if (secret === undefined && environment.NODE_ENV !== 'production') return
+  const evidence = secret === undefined ? 'NODE_ENV is production' : `${secret} is set`
+  const message =
+    `${evidence}, but this node has the development profile, so each replica would form its own cluster and hold the same locks. ` +
+    'In production, set NODOSUM_PROFILE=production and NODOSUM_SECRET, and pass { env: process.env } as the second argument of createNode. ' +
+    `On your own machine, unset ${secret ?? 'NODE_ENV'} or run the program with nodosum dev.`
+  throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message, {
+    details: { problems: [message] },
+  })
 }

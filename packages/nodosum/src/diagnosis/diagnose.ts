@@ -1,9 +1,14 @@
+import { existsSync } from 'node:fs'
+import { createServer, type Server } from 'node:net'
 import { networkInterfaces } from 'node:os'
+import { join } from 'node:path'
 import {
   type Conclusion,
   checkSocketBuffers,
   clockRemedy,
   conclude,
+  type Dates,
+  datesOf,
   evaluateDiscovery,
   evaluatePort,
   examineCluster,
@@ -12,18 +17,33 @@ import {
   problem,
 } from '@nodosum/admin/internal'
 import { openDiscovery } from '@nodosum/discovery/internal'
-import { type ClusterName, type HostPort, isNodosumError } from '@nodosum/kernel'
-import type { Environment } from '@nodosum/kernel/node'
-import { systemRandom, systemScheduler } from '@nodosum/kernel/node'
-import { socketBufferBytesDefault } from '@nodosum/transport/internal'
-import { refuseMisplacedProfile } from '../config/misplaced-profile.ts'
-import { listenOf, nodeConfig, usesStoreDiscovery } from '../config/node-config.ts'
+import {
+  type ClusterName,
+  type HostPort,
+  isNodosumError,
+  type NodeId,
+  type NodosumError,
+  type Random,
+  silentLogger,
+} from '@nodosum/kernel'
+import { type Environment, systemRandom, systemScheduler } from '@nodosum/kernel/node'
+import { type PingDependencies, respondToPings } from '@nodosum/membership/internal'
+import type { GossipKeyRing } from '@nodosum/security'
+import { type Credentials, loadCredentials, loadKeyRing } from '@nodosum/security/internal'
+import { bindUdpPort } from '@nodosum/transport'
+import { listenFailed, socketBufferBytesDefault } from '@nodosum/transport/internal'
+import {
+  listenOf,
+  nodeConfig,
+  refuseMisplacedProfile,
+  usesStoreDiscovery,
+} from '../config/node-config.ts'
 import type { NodeConfig, NodeOptions } from '../config/node-options.ts'
+import { atFreePort } from '../wiring/free-port.ts'
+import { findCredentials } from '../wiring/node-ports.ts'
 import { openRegistry } from '../wiring/store.ts'
 import { udpPings } from '../wiring/udp-pings.ts'
 import { examinePeer } from './examine-peer.ts'
-import { type OwnCredentials, ownCredentials } from './own-credentials.ts'
-import { holdPort } from './own-port.ts'
 
 /**
  * Dry-runs the join of a node with these options: loads its credentials, binds its port, queries discovery
@@ -169,4 +189,95 @@ function isOwn({ host, port }: HostPort, listen: HostPort): boolean {
 /** Maps a wildcard bind address to loopback, to reach the process that listens on it. */
 function localAddress({ host, port }: HostPort): HostPort {
   return { host: host === '0.0.0.0' ? '127.0.0.1' : host === '::' ? '::1' : host, port }
+}
+
+/** A node's credentials, loaded even if they are expired or not valid yet by this machine's clock. */
+interface OwnCredentials {
+  readonly credentials: Credentials
+  readonly ring: GossipKeyRing
+  readonly dates: Dates
+  /** The error that `createNode` would reject with. */
+  readonly error: NodosumError | null
+}
+
+/** @throws the error that `createNode` would reject with, if no identity can be loaded */
+async function ownCredentials(config: NodeConfig, random: Random): Promise<OwnCredentials> {
+  const { credentials, dates, error } = await found(withoutNewFiles(config), random)
+  // A node with a secret ignores saved keys.
+  const directory = config.secret === undefined ? config.dataDirectory : undefined
+  const { ring } = await loadKeyRing(credentials.gossipKeys, directory, silentLogger)
+  return { credentials, ring, dates, error }
+}
+
+/** Keeps the diagnosis from creating `node-id`: if root created it, the node could not read it. */
+function withoutNewFiles({ dataDirectory, ...config }: NodeConfig): NodeConfig {
+  const hasId = dataDirectory !== undefined && existsSync(join(dataDirectory, 'node-id'))
+  return hasId ? { ...config, dataDirectory } : config
+}
+
+async function found(config: NodeConfig, random: Random): Promise<Omit<OwnCredentials, 'ring'>> {
+  try {
+    return { credentials: await findCredentials(config, random), dates: 'valid', error: null }
+  } catch (error) {
+    if (!isNodosumError(error, 'ERR_NODOSUM_CERT_EXPIRED') || config.identity === undefined)
+      throw error
+    // The local clock may be wrong. Load the certificate anyway, so that peers can check its dates.
+    const loaded = await loadCredentials({ ...config, dataDirectory: undefined }, random, {
+      ignoreDates: true,
+    })
+    const { nodeId, notBeforeMs, notAfterMs } = loaded.identity
+    const credentials = { ...loaded, nodeId: nodeId ?? ((config.nodeId ?? 'this-node') as NodeId) }
+    return { credentials, dates: datesOf(notBeforeMs, notAfterMs, Date.now()), error }
+  }
+}
+
+/** The node's port, bound during a diagnosis so that peers can probe it. */
+interface OwnPort {
+  readonly port: number
+  /** The error from binding the configured port. If set, `port` is a random free port instead. */
+  readonly error: NodosumError | null
+  close(): Promise<void>
+}
+
+async function holdPort(
+  listen: HostPort,
+  dependencies: PingDependencies,
+  random: Random,
+): Promise<OwnPort> {
+  const holdFree = (wanted: HostPort): Promise<Omit<OwnPort, 'error'>> =>
+    atFreePort(wanted, random, (address) => hold(address, dependencies))
+  try {
+    return { ...(await holdFree(listen)), error: null }
+  } catch (error) {
+    if (!isNodosumError(error, 'ERR_NODOSUM_LISTEN_FAILED')) throw error
+    return { ...(await holdFree({ host: '0.0.0.0', port: 0 })), error }
+  }
+}
+
+async function hold(
+  { host, port }: HostPort,
+  dependencies: PingDependencies,
+): Promise<Omit<OwnPort, 'error'>> {
+  const udp = await bindUdpPort({ host, port })
+  // Accept connections and close them at once, because peers would remember a refused dial.
+  const tcp = createServer((socket) => socket.on('error', () => undefined).destroy())
+  try {
+    await listening(tcp, { host, port: udp.address.port })
+  } catch (error) {
+    await udp.close()
+    throw error
+  }
+  respondToPings(udp, dependencies)
+  const close = async (): Promise<void> => {
+    tcp.close()
+    await udp.close()
+  }
+  return { port: udp.address.port, close }
+}
+
+function listening(server: Server, address: HostPort): Promise<void> {
+  return new Promise((resolve, reject) => {
+    server.once('error', (error) => reject(listenFailed('TCP', address, error)))
+    server.listen({ ...address, exclusive: true }, resolve)
+  })
 }

@@ -1,6 +1,6 @@
+import { subscribe } from 'node:diagnostics_channel'
 import type { ServerResponse } from 'node:http'
-import type { Socket } from 'node:net'
-import { socketsOf } from './server-sockets.ts'
+import type { Server, Socket } from 'node:net'
 
 /** The fields that node:http adds to a socket that it has accepted. */
 interface HttpSocket extends Socket {
@@ -97,4 +97,34 @@ function isEventStream(response: NonNullable<HttpSocket['_httpMessage']>): boole
 
 function isSocketIoPoll(url: string): boolean {
   return /[?&]EIO=/.test(url) && /[?&]transport=polling\b/.test(url)
+}
+
+interface AcceptedSocket extends Socket {
+  /** The TCP socket below a TLS socket. */
+  readonly _parent?: Socket | null
+}
+
+const tlsSockets = new WeakMap<Socket, Socket>()
+const watchedServers = new WeakSet<Server>()
+let isWatching = false
+
+/** Records the TLS sockets of HTTPS servers from now on, because the process lists only their TCP sockets. */
+export function watchTlsSockets(): void {
+  if (isWatching) return
+  isWatching = true
+  subscribe('net.server.socket', (message) => {
+    const { server } = (message as { socket: AcceptedSocket }).socket
+    if (!server || watchedServers.has(server) || !('closeAllConnections' in server)) return
+    watchedServers.add(server)
+    server.on('secureConnection', (socket: AcceptedSocket) => {
+      if (socket._parent) tlsSockets.set(socket._parent, socket)
+    })
+  })
+}
+
+/** Lists the sockets of an HTTP server. It has no such method, and `node.drain` receives it too late to track them. */
+function socketsOf(server: object): Socket[] {
+  const handles =
+    (process as { _getActiveHandles?(): AcceptedSocket[] })._getActiveHandles?.() ?? []
+  return handles.filter((one) => one.server === server).map((one) => tlsSockets.get(one) ?? one)
 }

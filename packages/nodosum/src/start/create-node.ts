@@ -3,16 +3,14 @@ import type { Environment } from '@nodosum/kernel/node'
 import { jsonLogger } from '@nodosum/kernel/node/internal'
 import { type CallOptions, checkCallOptions } from '@nodosum/kernel/options/internal'
 import { attachMonitoring, Monitoring } from '../admin/monitoring.ts'
-import type { Node } from '../api/node.ts'
-import type { StartingNode } from '../api/starting-node.ts'
-import { refuseMisplacedProfile } from '../config/misplaced-profile.ts'
-import { nodeConfig } from '../config/node-config.ts'
+import type { Node, StartingNode } from '../api/node.ts'
+import { nodeConfig, refuseMisplacedProfile } from '../config/node-config.ts'
 import type { LogLevel, NodeOptions } from '../config/node-options.ts'
 import { requireNodeVersion } from '../config/node-version.ts'
-import { watchTlsSockets } from '../lifecycle/server-sockets.ts'
+import { watchTlsSockets } from '../lifecycle/long-lived-connections.ts'
 import { type NodePorts, systemPorts } from '../wiring/node-ports.ts'
+import type { Partition } from '../wiring/partition.ts'
 import { startNode } from './start-node.ts'
-import { supervisorOf } from './supervisor.ts'
 
 const contextOptions: CallOptions = new Map([
   [
@@ -109,4 +107,28 @@ async function startWithOptions(
   const own = config.logger === undefined ? { ...ports, setLogLevel } : ports
   const { node } = await startNode(config, logger, own, monitoring)
   return node
+}
+
+/**
+ * Intercepts `createNode`. The CLI installs a supervisor before the user's program loads, so that `nodosum
+ * dev` can override the node options and `nodosum doctor` can inspect them.
+ */
+interface Supervisor {
+  createNode(
+    options: Partial<NodeOptions>,
+    context: { readonly env?: Environment | undefined },
+    create: (
+      options: Partial<NodeOptions>,
+      context: { readonly env?: Environment | undefined },
+    ) => StartingNode,
+  ): StartingNode
+  /** Lets the supervisor disconnect this process's nodes from their peers. */
+  readonly partition?: Partition
+}
+
+/** A global symbol, because the program and the CLI may load different copies of this package. */
+const supervisorKey = Symbol.for('nodosum.supervisor')
+
+function supervisorOf(holder: object): Supervisor | null {
+  return (holder as Record<symbol, Supervisor | undefined>)[supervisorKey] ?? null
 }

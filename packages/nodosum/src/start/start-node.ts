@@ -1,12 +1,16 @@
 import { isNodosumError, type Logger, type NodeId, NodosumError } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node/internal'
+import { SqliteError } from '@nodosum/store/facade/internal'
+import { startWorker, type Worker } from '@nodosum/workers'
 import { serveAdminTunnel } from '../admin/admin-tunnel.ts'
 import { Monitoring } from '../admin/monitoring.ts'
 import { RunningNode } from '../api/running-node.ts'
+import { clientConfig } from '../config/client-config.ts'
+import { listenOf } from '../config/node-config.ts'
 import type { NodeConfig } from '../config/node-options.ts'
 import type { NodePorts } from '../wiring/node-ports.ts'
-import type { Layers } from '../wiring/wire-layers.ts'
-import { openLayers } from './open-layers.ts'
+import { type Layers, wireLayers } from '../wiring/wire-layers.ts'
+import { connectWorker } from '../wiring/worker.ts'
 
 interface Started {
   readonly node: RunningNode
@@ -142,4 +146,26 @@ async function openFirstSession(
     signal?.removeEventListener('abort', abort)
     membership.onConflict = null
   }
+}
+
+const sqliteBusy = 5
+
+/** Wires a node with its worker's id, ports and paths, once its predecessor has released them. */
+function openLayers(config: NodeConfig, logger: Logger, ports: NodePorts): Promise<Layers> {
+  if (config.client) return wireLayers(clientConfig(config, ports.random), logger, ports)
+  const open = async (own: NodeConfig, worker: Worker | null): Promise<Layers> => {
+    if (worker === null) return await wireLayers(config, logger, ports)
+    const layers = await wireLayers(worker.record.number === 0 ? config : own, logger, {
+      ...ports,
+      worker,
+    })
+    layers.cleanup.addLast(() => worker.close())
+    connectWorker(worker, layers)
+    return layers
+  }
+  return startWorker({ ...config, listen: listenOf(config) }, open, {
+    manager: ports.processManager ?? null,
+    logger,
+    isFileLocked: ({ cause }) => cause instanceof SqliteError && cause.number === sqliteBusy,
+  })
 }

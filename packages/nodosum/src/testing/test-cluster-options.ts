@@ -2,6 +2,7 @@ import { type Logger, silentLogger } from '@nodosum/kernel'
 import { isNewNodeId, newNodeIdRule } from '@nodosum/kernel/internal'
 import { defineOptions, duration, type OptionTable } from '@nodosum/kernel/options'
 import { integer } from '@nodosum/kernel/options/internal'
+import type { MembershipOptions } from '@nodosum/membership'
 import type { Implementation } from '@nodosum/messaging'
 import { z } from 'zod'
 import type { Node } from '../api/node.ts'
@@ -138,4 +139,24 @@ export const testClusterOptions: OptionTable<TestClusterConfig> = defineOptions(
 
 function isFunction(value: unknown): boolean {
   return typeof value === 'function'
+}
+
+/**
+ * Membership options for real-time tests: a killed node is detected after about two seconds. The timeouts
+ * allow for event loop delays, because all nodes share one event loop.
+ */
+export const quickMembership: Partial<MembershipOptions> = {
+  probePeriodMs: 200,
+  probeTimeoutMs: 100,
+  watchPeriodMs: 400,
+  suspicionMinMs: 800,
+  suspicionMaxMultiple: 2,
+  gossipPeriodMs: 20,
+  syncPeriodMs: 1_000,
+  syncQuietMs: 50,
+  reconnectPeriodMs: 500,
+  viewQuietMs: 50,
+  viewDelayMaxMs: 200,
+  joinRetryMs: 100,
+  quarantineMs: 0,
 }

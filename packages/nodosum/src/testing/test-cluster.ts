@@ -27,16 +27,15 @@ import {
   DeliveryBook,
   type RecordedDelivery,
 } from './delivery-book.ts'
-import { MemoryLocks } from './memory-locks.ts'
 import { MemoryNetwork, type NetworkQuality } from './memory-network.ts'
-import { quickMembership } from './quick-membership.ts'
 import {
+  quickMembership,
   type TestClusterConfig,
   type TestClusterOptions,
   testClusterOptions,
 } from './test-cluster-options.ts'
 import { TestMember, testPort } from './test-member.ts'
-import { TestStores } from './test-stores.ts'
+import { MemoryLocks, TestStores } from './test-stores.ts'
 import { disagreements } from './views-agree.ts'
 
 /** Options of the methods that wait. */

@@ -15,10 +15,9 @@ import { nodeOptions } from '../config/node-schema.ts'
 import { startNode } from '../start/start-node.ts'
 import type { NodePorts } from '../wiring/node-ports.ts'
 import type { DeliveryBook } from './delivery-book.ts'
-import type { MemoryLocks } from './memory-locks.ts'
 import type { MemoryNetwork } from './memory-network.ts'
 import { testCredentials } from './test-credentials.ts'
-import type { TestStores } from './test-stores.ts'
+import type { MemoryLocks, TestStores } from './test-stores.ts'
 import { watchJobs, watchMessaging } from './watch-messaging.ts'
 
 export const testPort = 6_969

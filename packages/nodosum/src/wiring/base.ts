@@ -1,4 +1,5 @@
 import {
+  afterCoarse,
   type BootId,
   type ClusterName,
   type HostPort,
@@ -20,7 +21,6 @@ import { listenOf } from '../config/node-config.ts'
 import type { NodeConfig } from '../config/node-options.ts'
 import { Cleanup } from './cleanup.ts'
 import type { NodePorts } from './node-ports.ts'
-import { supervisedScheduler } from './supervised-scheduler.ts'
 
 /** The node's name, configuration and runtime services, which every wiring step needs. */
 export interface Base {
@@ -75,5 +75,20 @@ export function createBase(
     cleanup,
     beforeLeave: new Cleanup(),
     tableOwners,
+  }
+}
+
+/** Logs and counts exceptions from timers, so that they cannot crash the process. */
+export function supervisedScheduler(scheduler: Scheduler, supervisor: Supervisor): Scheduler {
+  return {
+    nowMs: () => scheduler.nowMs(),
+    wallMs: () => scheduler.wallMs(),
+    idleMs: scheduler.idleMs?.bind(scheduler),
+    threadTimes: scheduler.threadTimes?.bind(scheduler),
+    after: (delayMs, run) => scheduler.after(delayMs, supervisor.guard('timer', run)),
+    coarse: (delayMs, run) => afterCoarse(scheduler, delayMs, supervisor.guard('timer', run)),
+    alignCoarse: scheduler.alignCoarse?.bind(scheduler),
+    soon: scheduler.soon && ((run) => scheduler.soon?.(supervisor.guard('turn', run))),
+    immediate: (run) => scheduler.immediate(supervisor.guard('turn', run)),
   }
 }

@@ -2,8 +2,10 @@ import type { PeerIdentity } from '@nodosum/kernel'
 import type { PeerSecurity } from '@nodosum/security/internal'
 import type { AttachedConnection, Session } from '@nodosum/streams'
 import { FullMesh } from '@nodosum/topology/internal'
-import { hasUserTraffic, useOf } from './connection-use.ts'
+import type { ConnectionUse } from '@nodosum/transport'
+import { isInternal } from '../base/internal-applications.ts'
 import type { Constructed } from './constructed.ts'
+import type { Sessions } from './sessions.ts'
 
 /** Lets each layer follow membership, and hands each session and its connection to the layers that use them. */
 export function connectEvents(node: Constructed, peerSecurity: PeerSecurity): void {
@@ -65,4 +67,45 @@ export function connectEvents(node: Constructed, peerSecurity: PeerSecurity): vo
     const member = membership.memberAt(from)
     if (member !== undefined) peerSecurity.compareKeys(member.nodeId)
   }
+}
+
+/** Adapts a session to the interface through which the pool monitors and replaces its connection. */
+export function useOf(
+  session: Session,
+  attached: AttachedConnection,
+  { sessions, open }: Pick<Sessions, 'sessions' | 'open'>,
+): ConnectionUse {
+  const isInUse = (): boolean => session.attached === attached
+  return {
+    peer: session.peer,
+    activity: () => (isInUse() ? session.activity : 0),
+    isIdle: () => !isInUse() || session.isIdle,
+    awaitsResponse: () => isInUse() && session.awaitsResponse,
+    mayBackOffPings: () => session.isIdle,
+    onNextActivity: (wake) => {
+      if (isInUse()) session.onNextActivity = wake
+      else wake()
+    },
+    // Session flow control guarantees that the peer will read all of these bytes.
+    owed: () => ({
+      waitingBytes: isInUse() ? attached.waitingBytes : 0,
+      movedBytes: attached.movedBytes,
+    }),
+    retire: async () => session.retire(attached),
+    askToReplace: () => session.askForRenewal(),
+    abandon: (error) => {
+      session.abandon(attached, error)
+      void open(session.peer)
+    },
+    moveTo: (connection) => sessions.moveTo(session, connection),
+    path: session,
+  }
+}
+
+/** Number of lanes to inspect. It exceeds the number of internal lanes in a session. */
+const lanesInspected = 64
+
+/** Whether a user application has used a session, judging by its latest lanes. */
+function hasUserTraffic(session: Session): boolean {
+  return session.snapshot(lanesInspected).lanes.some(({ application }) => !isInternal(application))
 }

@@ -1,12 +1,16 @@
+import { mkdir } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import { NodosumError } from '@nodosum/kernel'
 import { type NodeSecurity, openNodeSecurity } from '@nodosum/security'
+import type { AuditLock } from '@nodosum/security/audit/internal'
 import type { Credentials, PeerSecurity } from '@nodosum/security/internal'
+import { SqliteError, SqliteThread } from '@nodosum/store/facade/internal'
 import {
   bansApplication,
   keysApplication,
   removalApplication,
 } from '../base/internal-applications.ts'
 import { ineffectiveOptions } from '../config/ineffective-options.ts'
-import { lockAuditFile } from './audit-lock.ts'
 import type { Base } from './base.ts'
 import type { Constructed } from './constructed.ts'
 
@@ -55,4 +59,31 @@ export function connectSecurity(node: Constructed): PeerSecurity {
   sessions.onBroken = (peer) => security.protocolViolated(peer)
   security.trust.onChange = () => directory.changed()
   return peerSecurity
+}
+
+const sqliteBusy = 5
+
+/**
+ * Locks an audit file by locking an empty SQLite database next to it. The OS releases such a lock when its
+ * process dies, even in another container.
+ */
+async function lockAuditFile(file: string): Promise<AuditLock> {
+  const path = `${file}.lock`
+  await mkdir(dirname(path), { recursive: true })
+  const statements = { setTimeout: 'PRAGMA busy_timeout = 2000', lock: 'BEGIN EXCLUSIVE' }
+  const thread = await SqliteThread.open({ path, statements, measure: 'SELECT 0' })
+  const release = (): Promise<void> => thread.close(new Error('the audit log is closed'))
+  try {
+    await thread.runAlone('setTimeout')
+    await thread.runAlone('lock')
+  } catch (error) {
+    await release()
+    if (!(error instanceof SqliteError) || error.number !== sqliteBusy) throw error
+    const message = `audit.file: another process writes ${file}; give each process its own file`
+    throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message, {
+      cause: error,
+      details: { file },
+    })
+  }
+  return { release }
 }

@@ -22,7 +22,6 @@ import {
   trace,
 } from '@opentelemetry/api'
 import { attemptFailed, attributes, methodName, system } from '../core/trace-names.ts'
-import { truncateBaggage } from '../core/truncate-baggage.ts'
 import type { TracingDependencies } from '../ports.ts'
 
 /** Nodosum's key in `tracestate`. Its value marks a message that is sent to several nodes. */
@@ -228,4 +227,14 @@ function markedAsCopy(context: Context): Context {
 function defined(given: Readonly<Record<string, string | number | null | undefined>>): Attributes {
   const known = Object.entries(given).filter(([, value]) => value !== undefined && value !== null)
   return Object.fromEntries(known) as Attributes
+}
+
+/** The maximum length of a message header value. */
+const valueCharactersMax = 1_024
+
+/** Truncates a baggage header to the whole entries that fit in a message header. */
+function truncateBaggage(text: string): string {
+  if (text.length <= valueCharactersMax) return text
+  const end = text.lastIndexOf(',', valueCharactersMax)
+  return end < 0 ? '' : text.slice(0, end)
 }

@@ -9,20 +9,16 @@
  * breaker. With it on each counter, 100 nodes with 10 applications would have 99,000 series for each metric.
  */
 import { applicationMetrics } from './application-metrics.ts'
-import { auditMetrics } from './audit-metrics.ts'
-import { connectionMetrics } from './connection-metrics.ts'
-import { healthMetrics } from './health-metrics.ts'
+import { connectionMetrics, relayMetrics } from './connection-metrics.ts'
 import { hubMetrics } from './hub-metrics.ts'
-import { jobMetrics } from './job-metrics.ts'
+import { jobMetrics, storeMetrics } from './job-metrics.ts'
 import { LabelLimits } from './label-limits.ts'
 import { membershipMetrics } from './membership-metrics.ts'
 import { by, type Metric, type Reading, type Sample } from './metric.ts'
 import { peerMetrics } from './peer-metrics.ts'
-import { processMetrics } from './process-metrics.ts'
+import { auditMetrics, healthMetrics, processMetrics } from './process-metrics.ts'
 import { quorumMetrics } from './quorum-metrics.ts'
-import { relayMetrics } from './relay-metrics.ts'
 import { stateMetrics } from './state-metrics.ts'
-import { storeMetrics } from './store-metrics.ts'
 import { topicMetrics } from './topic-metrics.ts'
 
 /** All Nodosum metrics. */

@@ -1,3 +1,4 @@
+import { healthLevel } from '@nodosum/kernel/internal'
 import { by, inSeconds, type Metric, type Reading, type Sample, single } from './metric.ts'
 
 /** Creates a sampler for all buffers. `field` selects the session stat, `work` the messaging stat. */
@@ -113,5 +114,40 @@ export const processMetrics: readonly Metric[] = [
     type: 'gauge',
     help: "Current members whose configuration differs from this node's.",
     samples: ({ snapshot }) => single(snapshot.configuration?.differing.length),
+  },
+]
+
+export const healthMetrics: readonly Metric[] = [
+  {
+    name: 'nodosum_health_check',
+    type: 'gauge',
+    help: 'Result of each check of node.health(): 0 ok or draining, 1 warning, 2 failing.',
+    labels: ['check'],
+    merge: 'max',
+    samples: ({ snapshot }) =>
+      (snapshot.health?.checks ?? []).map((check) => ({
+        labels: { check: check.name },
+        value: healthLevel(check),
+      })),
+  },
+]
+
+/** Audit log metrics. Present only if the audit log is enabled. */
+export const auditMetrics: readonly Metric[] = [
+  {
+    name: 'nodosum_audit_records_total',
+    type: 'counter',
+    help: 'Audit records written, and records lost because the file was unwritable for too long.',
+    labels: ['event'],
+    samples: ({ snapshot: { audit } }) =>
+      by('event', audit ? { written: audit.written, lost: audit.missed } : undefined),
+  },
+  {
+    name: 'nodosum_audit_writable',
+    type: 'gauge',
+    aggregator: 'min',
+    help: '1 if the audit log is writable; otherwise 0. With audit.required, changes are rejected while it is 0.',
+    samples: ({ snapshot: { audit } }) =>
+      single(audit ? Number(audit.problem === null) : undefined),
   },
 ]

@@ -1,8 +1,6 @@
 import type { HealthCheck, HostPort, Scheduler } from '@nodosum/kernel'
 import { redactStrings, redactText } from '@nodosum/kernel/internal'
-import { filesCheck } from '../adapters/files-check.ts'
-import { heapCheck } from '../adapters/heap-check.ts'
-import { ProblemStarts } from '../core/problem-starts.ts'
+import { filesCheck, heapCheck } from '../adapters/process-checks.ts'
 import { EventLoopWatch } from './event-loop.ts'
 
 /** One check within a liveness or readiness probe. */
@@ -229,4 +227,29 @@ function aggregate<Check extends { readonly status: (typeof bySeverity)[number] 
 ): { readonly status: Check['status']; readonly checks: readonly Check[] } {
   const worst = Math.max(...checks.map(({ status }) => bySeverity.indexOf(status)))
   return { status: bySeverity[worst] ?? 'fail', checks: redactStrings(checks, redactText) }
+}
+
+/** A check converts its monotonic time at each reading, so the same start varies a little. */
+const jitterMs = 1_000
+
+/** Dates the problems whose checks do not know when they began. */
+class ProblemStarts {
+  /** When each problem of the last reading was first seen, by title. */
+  #firstSeenMs = new Map<string, number>()
+
+  date(checks: readonly HealthCheck[], wallMs: number): HealthCheck[] {
+    const earlier = this.#firstSeenMs
+    this.#firstSeenMs = new Map()
+    return checks.map((check) => {
+      const problems = check.problems?.map((problem) => {
+        const knownMs = earlier.get(problem.title)
+        const givenMs = problem.sinceMs ?? knownMs ?? Math.floor(wallMs)
+        const sinceMs =
+          knownMs !== undefined && Math.abs(givenMs - knownMs) < jitterMs ? knownMs : givenMs
+        this.#firstSeenMs.set(problem.title, sinceMs)
+        return { ...problem, sinceMs }
+      })
+      return problems === undefined ? check : { ...check, problems }
+    })
+  }
 }

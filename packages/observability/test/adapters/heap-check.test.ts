@@ -3,7 +3,7 @@ import { getHeapSpaceStatistics } from 'node:v8'
 import { expect, it } from 'vitest'
 import { packageFlags } from '../../../../tools/test-support/src/test-mode.ts'
 
-const source = new URL('../../src/adapters/heap-check.ts', import.meta.url)
+const source = new URL('../../src/adapters/process-checks.ts', import.meta.url)
 
 /** Leaks until the check warns, or until 160 MB are leaked, and prints the warning. */
 const leak = `

@@ -1,5 +1,5 @@
 import { type Clock, type ControlChannel, isNodosumError, NodosumError } from '@nodosum/kernel'
-import { driftFactor } from '../core/lease-expiry.ts'
+import { driftFactor } from '../core/lease-timing.ts'
 import type { QuorumOptions } from '../options.ts'
 
 /** Finds the members that keep their locks elsewhere. */

@@ -10,7 +10,7 @@ import {
 } from '@nodosum/kernel'
 import { fullJitter, type LockClaim, sleep } from '@nodosum/kernel/internal'
 import type { Change } from '../core/attempt.ts'
-import { driftFactor } from '../core/lease-expiry.ts'
+import { driftFactor } from '../core/lease-timing.ts'
 import type { QuorumOptions } from '../options.ts'
 import type { Backend, BackendProbe, Changed, TimedAttempt } from './backend.ts'
 import type { BackendGuard } from './backend-guard.ts'

@@ -1,9 +1,9 @@
 import { type ControlCaller, NodosumError } from '@nodosum/kernel'
-import type { ControlAccess } from '@nodosum/kernel/internal'
+import { type ControlAccess, schedulePrefix } from '@nodosum/kernel/internal'
+import type { Backend } from '../backends/backend.ts'
 import { isLockKey, lockKey } from '../core/lease-record.ts'
 import type { VoterSet } from '../core/voter-set.ts'
 import type { Intent, VoterRequest } from './messages.ts'
-import { scheduleApplicationOf } from './schedule-keys.ts'
 
 /** The decisions of atomic broadcasts, which every participant must be able to read and abort. */
 const decisionKey = /^tx\/\d{1,5}$/
@@ -99,4 +99,31 @@ export function throwIfDenied(response: unknown): unknown {
     code === 'ERR_NODOSUM_AUDIT_FAILED' ? code : 'ERR_NODOSUM_ACL_DENIED',
     String(message),
   )
+}
+
+/** A schedule's register, its planner's lock, or a tick's lock, which may include the time of the job id. */
+const keyPrefix =
+  /^(?:(?:register|lock\/singleton)\/nodosum\.schedule\/|lock\/nodosum\.schedule\.run\/(?:m?\d{8}T\d{6}\.\d{3}Z\.)?)/
+
+/** Returns the application of the schedule that owns a key of the back end; null for any other key. */
+function scheduleApplicationOf(key: string): string | null {
+  const prefix = keyPrefix.exec(key)?.[0]
+  return prefix === undefined ? null : schedulePrefix + key.slice(prefix.length)
+}
+
+/** Wraps a back end, so that it rejects the operations that this node may not perform. */
+export function protectBackend(backend: Backend, gate: AccessGate): Backend {
+  const deny = (key: string): Promise<never> | null => {
+    const denial = gate.authorizeKey(key)
+    return denial && Promise.reject(denial)
+  }
+  return {
+    acquire: (claim, isLikelyHeld) =>
+      deny(lockKey(claim.name)) ?? backend.acquire(claim, isLikelyHeld),
+    renew: (claim) => deny(lockKey(claim.name)) ?? backend.renew(claim),
+    release: (claim) => backend.release(claim),
+    revoke: (name, holder) => deny(lockKey(name)) ?? backend.revoke(name, holder),
+    check: (claim, transaction) => backend.check?.(claim, transaction),
+    change: (key, change) => deny(key) ?? backend.change(key, change),
+  }
 }

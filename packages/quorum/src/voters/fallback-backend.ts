@@ -3,7 +3,7 @@ import type { LockClaim } from '@nodosum/kernel/internal'
 import type { Backend, Changed, TimedAttempt } from '../backends/backend.ts'
 import type { StoreBackend } from '../backends/store-backend.ts'
 import type { Change } from '../core/attempt.ts'
-import { driftFactor } from '../core/lease-expiry.ts'
+import { driftFactor } from '../core/lease-timing.ts'
 import type { QuorumOptions } from '../options.ts'
 import type { Voting } from './voting.ts'
 

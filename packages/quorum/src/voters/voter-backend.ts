@@ -7,9 +7,8 @@ import {
 } from '@nodosum/kernel/internal'
 import type { Backend, Changed, TimedAttempt } from '../backends/backend.ts'
 import type { Change } from '../core/attempt.ts'
-import { driftFactor, LeaseExpiry } from '../core/lease-expiry.ts'
 import { decodeLease, encodeLease, type LeaseRecord, lockKey } from '../core/lease-record.ts'
-import { graceClaim } from '../core/lock-grace.ts'
+import { driftFactor, graceClaim, LeaseExpiry } from '../core/lease-timing.ts'
 import type { Versioned } from '../core/voter.ts'
 import type { Registers } from './registers.ts'
 

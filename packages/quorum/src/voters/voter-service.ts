@@ -1,9 +1,8 @@
 import type { Clock, ControlCaller } from '@nodosum/kernel'
 import { isSame } from '../core/ballot.ts'
 import { floorKeys, lockFloorKey } from '../core/floor.ts'
-import { LeaseAges } from '../core/lease-ages.ts'
 import { decodeLease, isLockKey } from '../core/lease-record.ts'
-import { LockGrace } from '../core/lock-grace.ts'
+import { LeaseAges, LockGrace } from '../core/lease-timing.ts'
 import { epochsSkipped, recoveredVotes } from '../core/recovery.ts'
 import {
   type CollectRequest,
@@ -17,7 +16,7 @@ import { VoterSet } from '../core/voter-set.ts'
 import type { QuorumOptions } from '../options.ts'
 import type { VoterDisk } from '../ports.ts'
 import { type AccessGate, toDenialResponse } from './access-gate.ts'
-import { findLiveVoters } from './find-live-voters.ts'
+import { findLiveVoters } from './ask-voters.ts'
 import {
   type KeysPage,
   readMessage,

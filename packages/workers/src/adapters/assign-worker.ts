@@ -11,8 +11,8 @@
  */
 import { NodosumError } from '@nodosum/kernel'
 import { isNodeId } from '@nodosum/kernel/internal'
-import type { WorkerConfig } from '../worker-config.ts'
 import type { Sibling } from './worker-registry.ts'
+import type { WorkerConfig } from './worker-resources.ts'
 import {
   type Assignment,
   commonResources,

@@ -3,8 +3,8 @@ import { once } from 'node:events'
 import { createServer, isIPv6 } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import { type HostPort, isNodosumError, type Logger, NodosumError } from '@nodosum/kernel'
-import type { WorkerConfig } from '../worker-config.ts'
 import type { ProcessManager } from './process-manager.ts'
+import type { WorkerConfig } from './worker-resources.ts'
 
 const pollIntervalMs = 50
 const closingMs = 250

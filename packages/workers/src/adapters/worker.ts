@@ -1,12 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type HostPort, isNodosumError, type Logger, NodosumError } from '@nodosum/kernel'
 import { errorFields, formatHostPort } from '@nodosum/kernel/internal'
-import type { WorkerConfig } from '../worker-config.ts'
 import { assignWorker } from './assign-worker.ts'
 import type { ProcessManager } from './process-manager.ts'
 import type { Takeover } from './takeover.ts'
 import { VacantDirectories, type VacantDirectoriesDependencies } from './vacant-directories.ts'
 import { type Sibling, type WorkerRecord, WorkerRegistry } from './worker-registry.ts'
+import type { WorkerConfig } from './worker-resources.ts'
 import { type Derivable, deriveOptions, resourcesOf } from './worker-resources.ts'
 
 const registerAttemptsMax = 100
