@@ -3,7 +3,7 @@ import type { ControlAccess } from '@nodosum/kernel/internal'
 import { expect, it, onTestFinished } from 'vitest'
 import { patienceMs } from '../../../tools/test-support/src/patience.ts'
 import { openQuorum, type QuorumOptions } from '../src/index.ts'
-import { readMessage } from '../src/voters/messages.ts'
+import { voterSetResponse } from '../src/voters/messages.ts'
 
 const denied = { code: 'ERR_NODOSUM_ACL_DENIED' }
 const patiently = { timeout: patienceMs, interval: 10 }
@@ -67,7 +67,7 @@ it('denies the raw requests of a member without rights, and ignores its voter se
     kind: 'compare',
     electorate: { epoch, voters: { web: 'disk' }, former: null },
   })
-  const { epoch } = readMessage.acquaintance((await send('web', 'a', [compare(0)]))[0]).electorate
+  const { epoch } = voterSetResponse.parse((await send('web', 'a', [compare(0)]))[0]).electorate
   const write = {
     kind: 'accept',
     epoch,

@@ -15,7 +15,7 @@ import { Singleton, type SingletonContext } from '../src/locks/singleton.ts'
 import { type QuorumOptions, quorumOptions } from '../src/options.ts'
 import type { VoterDisk, VoterFacts } from '../src/ports.ts'
 import { ElectionService } from '../src/voters/election-service.ts'
-import { readMessage, type VoterRequest } from '../src/voters/messages.ts'
+import { paxosResponse, type VoterRequest } from '../src/voters/messages.ts'
 import { Registers } from '../src/voters/registers.ts'
 import { VoterService } from '../src/voters/voter-service.ts'
 
@@ -109,7 +109,7 @@ export class QuorumCluster {
       ...common,
       voters,
       process,
-      ask: async (other, question) => readMessage.answer(await ask(other, question)),
+      ask: async (other, question) => paxosResponse.parse(await ask(other, question)),
     })
     const onReleased = (lock: string): void => {
       for (const other of this.#nodes.keys()) {

@@ -22,7 +22,11 @@ import {
   type AtomicMessage,
   type AtomicRefusal,
   type AtomicRequest,
+  conclusionSchema,
+  heldSchema,
   readAtomic,
+  refusalSchema,
+  requestSchema,
 } from './atomic-messages.ts'
 import { AtomicParticipant, type HeldMessage } from './atomic-participant.ts'
 import { Decisions } from './decisions.ts'
@@ -87,11 +91,14 @@ export class AtomicBroadcasts {
         const reply = await ask(member.nodeId, request, leftMs).catch((error: unknown) => {
           throw explainNoHandler(error)
         })
-        const refusal = readAtomic.refusal(reply)
+        const refusal = readAtomic(refusalSchema, reply)
         if (refusal !== null) throw new NodosumError(refusal.code, refusal.message)
       },
       conclude: async (node, { id, isCommitted, leftMs }) =>
-        readAtomic.conclusion(await ask(node, { kind: 'conclude', id, isCommitted }, leftMs)),
+        readAtomic(
+          conclusionSchema,
+          await ask(node, { kind: 'conclude', id, isCommitted }, leftMs),
+        ),
       scheduler,
     })
     const messagesMax = Math.max(1, Math.floor(options.deliveringMax * heldShare))
@@ -106,10 +113,10 @@ export class AtomicBroadcasts {
     })
     application.configure({ handlerConcurrencyMax: messagesMax })
     application.onRequest((payload, { from, identity }) =>
-      this.#handle(readAtomic.request(payload), { from, identity }),
+      this.#handle(readAtomic(requestSchema, payload), { from, identity }),
     )
     application.onMessage(async (payload, { from, identity }) => {
-      const held = readAtomic.held(payload)
+      const held = readAtomic(heldSchema, payload)
       // If another node hands over a held message, check that the node is authorized to send it.
       if (from !== node.self) this.#check(held.message, { from, identity })
       await this.#participant.resume(held)

@@ -41,18 +41,18 @@ const message: ZodType<AtomicMessage> = z.object({
   headers: z.record(z.string(), z.string()).optional(),
   correlationId: z.string().optional(),
 })
-const request: ZodType<AtomicRequest> = z.discriminatedUnion('kind', [
+export const requestSchema: ZodType<AtomicRequest> = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('prepare'), id, bootId: name, leftMs: time, message }),
   z.object({ kind: z.literal('conclude'), id, isCommitted: z.boolean() }),
 ])
-const held: ZodType<HeldMessage<AtomicMessage>> = z.object({
+export const heldSchema: ZodType<HeldMessage<AtomicMessage>> = z.object({
   id,
   coordinator: name,
   endMs: time,
   message,
 })
-const conclusion: ZodType<Conclusion> = z.enum(['released', 'held', 'lost'])
-const refusal: ZodType<AtomicRefusal> = z
+export const conclusionSchema: ZodType<Conclusion> = z.enum(['released', 'held', 'lost'])
+export const refusalSchema: ZodType<AtomicRefusal> = z
   .object({
     // Tolerate unknown error codes, which later releases may send.
     code: z
@@ -62,23 +62,9 @@ const refusal: ZodType<AtomicRefusal> = z
   })
   .nullable() as ZodType<AtomicRefusal>
 
-function reader<Value>(schema: ZodType<Value>): (payload: unknown) => Value {
-  return (payload) => {
-    const { success, data } = schema.safeParse(payload)
-    if (success) return data
-    throw new NodosumError('ERR_NODOSUM_PAYLOAD_INVALID', 'malformed atomic broadcast message')
-  }
-}
-
-/** Parsers for atomic broadcast messages. Each throws `PAYLOAD_INVALID` for malformed input. */
-export const readAtomic: {
-  readonly request: (payload: unknown) => AtomicRequest
-  readonly held: (payload: unknown) => HeldMessage<AtomicMessage>
-  readonly conclusion: (payload: unknown) => Conclusion
-  readonly refusal: (payload: unknown) => AtomicRefusal
-} = {
-  request: reader(request),
-  held: reader(held),
-  conclusion: reader(conclusion),
-  refusal: reader(refusal),
+/** @throws `PAYLOAD_INVALID` for malformed input */
+export function readAtomic<Value>(schema: ZodType<Value>, payload: unknown): Value {
+  const { success, data } = schema.safeParse(payload)
+  if (success) return data
+  throw new NodosumError('ERR_NODOSUM_PAYLOAD_INVALID', 'malformed atomic broadcast message')
 }

@@ -2,7 +2,12 @@ import { isNodosumError } from '@nodosum/kernel'
 import type { BackendProbe } from '../backends/backend.ts'
 import { historyOf } from '../core/voter-history.ts'
 import { VoterSet } from '../core/voter-set.ts'
-import { type Intent, readMessage, type VoterRequest, type VoterSetResponse } from './messages.ts'
+import {
+  type Intent,
+  type VoterRequest,
+  type VoterSetResponse,
+  voterSetResponse,
+} from './messages.ts'
 
 /**
  * Lets the voters authorize and audit an administrative operation before its first write. Unreachable voters
@@ -49,7 +54,7 @@ export async function probeVoters(
   const disks = new Map<string, string>()
   let latest = known
   const contact = async (node: string): Promise<void> => {
-    const { diskId, electorate } = readMessage.acquaintance(await ask(node, request))
+    const { diskId, electorate } = voterSetResponse.parse(await ask(node, request))
     disks.set(node, diskId)
     if (electorate.epoch > latest.epoch) latest = new VoterSet(electorate)
   }

@@ -5,7 +5,7 @@ import { type CollectionStep, collections } from '../core/collection.ts'
 import { floorKeyOf, floorKeys } from '../core/floor.ts'
 import { isSameWrite, type Vote } from '../core/voter.ts'
 import type { HistoryWatchDependencies } from './history-watch.ts'
-import { readMessage, type VoterRequest } from './messages.ts'
+import { keysPage, type VoterRequest } from './messages.ts'
 
 interface CollectorDependencies extends HistoryWatchDependencies {
   readonly ask: (node: string, request: VoterRequest) => Promise<unknown>
@@ -118,7 +118,7 @@ export class Collector {
       asked.push(...step.names.map((name) => ask(name, request)))
     }
     const replies = await Promise.all(asked)
-    return replies.flatMap((reply) => readMessage.keysPage(reply).keys)
+    return replies.flatMap((reply) => keysPage.parse(reply).keys)
   }
 
   /** Returns whether all voters can collect. Suspends unreachable ones before the others fill up. */

@@ -8,7 +8,7 @@ import { decodeVoterSet, VoterSet, voterSetKey } from '../core/voter-set.ts'
 import { Collector } from './collector.ts'
 import type { HistoryWatchDependencies } from './history-watch.ts'
 import { HistoryWatch } from './history-watch.ts'
-import { readMessage, type VoterRequest } from './messages.ts'
+import { keysPage, type VoterRequest, voterSetResponse } from './messages.ts'
 import type { ChangeOptions } from './registers.ts'
 
 /** Dependencies of {@link ElectionService}. */
@@ -142,7 +142,7 @@ export class ElectionService {
       const keys = (await this.#keys(electorate)).filter((key) => !isLockKey(key))
       await this.#read(keys, { ...maintenance, writesBack: true, electorate })
     }
-    const reply = readMessage.acquaintance(await ask(seed, { kind: 'recover', epoch }))
+    const reply = voterSetResponse.parse(await ask(seed, { kind: 'recover', epoch }))
     const message = `the voters ${lost.names.join(', ')} were replaced without a majority (survivors: ${survivors.join(', ') || 'none'}); register writes that no survivor had are lost`
     logger.warn({ event: 'voters.recovered', epoch }, message)
     await voters.learn(new VoterSet(reply.electorate))
@@ -335,7 +335,7 @@ export class ElectionService {
       const keys: string[] = []
       for (let from: number | null = 0; from !== null;) {
         const request = { kind: 'keys', epoch: electorate.epoch, from } as const
-        const page = readMessage.keysPage(await ask(name, request))
+        const page = keysPage.parse(await ask(name, request))
         keys.push(...page.keys)
         from = page.next
       }

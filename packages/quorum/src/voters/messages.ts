@@ -42,7 +42,7 @@ const reservedKeys = ['__proto__', 'constructor', 'prototype']
 
 /**
  * Prepares a voter set for sending. A list with a reserved name is sent as pairs, because the codec would
- * escape that key. `readMessage` restores the record.
+ * escape that key. Parsing restores the record.
  */
 export function writeVoterSet({ epoch, voters, former }: VoterSetRecord): VoterSetRecord {
   const write = (list: Voters): unknown =>
@@ -71,7 +71,7 @@ const intent = z.object({
   action: z.literal(['changeVoters', 'manageSchedules']),
   what: z.string().max(textMax * (votersMax + 1)),
 })
-const request: ZodType<VoterRequest> = z.discriminatedUnion('kind', [
+export const voterRequest: ZodType<VoterRequest> = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('prepare'), ...asked, isExisting: z.boolean().optional() }),
   z.object({ kind: z.literal('accept'), ...asked, ...versioned }),
   z.object({ kind: z.literal(['compare', 'nominate']), electorate, intent: intent.optional() }),
@@ -83,7 +83,7 @@ const request: ZodType<VoterRequest> = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('recover'), epoch: count }),
   z.object({ kind: z.literal('keys'), epoch: count, from: count }),
 ])
-const answer: ZodType<PaxosResponse> = z.discriminatedUnion('kind', [
+export const paxosResponse: ZodType<PaxosResponse> = z.discriminatedUnion('kind', [
   z.object({
     kind: z.literal('promised'),
     accepted: ballot,
@@ -94,18 +94,5 @@ const answer: ZodType<PaxosResponse> = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('outbid'), by: ballot }),
   z.object({ kind: z.literal(['accepted', 'outdated', 'full', 'unseated']) }),
 ])
-const acquaintance: ZodType<VoterSetResponse> = z.object({ diskId: name, electorate })
-const keysPage: ZodType<KeysPage> = z.object({ keys: z.array(name), next: count.nullable() })
-
-/** Parsers for voter messages. Each throws a ZodError for malformed input. */
-export const readMessage: {
-  readonly request: (payload: unknown) => VoterRequest
-  readonly answer: (payload: unknown) => PaxosResponse
-  readonly acquaintance: (payload: unknown) => VoterSetResponse
-  readonly keysPage: (payload: unknown) => KeysPage
-} = {
-  request: (payload) => request.parse(payload),
-  answer: (payload) => answer.parse(payload),
-  acquaintance: (payload) => acquaintance.parse(payload),
-  keysPage: (payload) => keysPage.parse(payload),
-}
+export const voterSetResponse: ZodType<VoterSetResponse> = z.object({ diskId: name, electorate })
+export const keysPage: ZodType<KeysPage> = z.object({ keys: z.array(name), next: count.nullable() })

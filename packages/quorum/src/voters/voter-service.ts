@@ -19,9 +19,11 @@ import { type AccessGate, toDenialResponse } from './access-gate.ts'
 import { findLiveVoters } from './ask-voters.ts'
 import {
   type KeysPage,
-  readMessage,
+  keysPage,
   type VoterRequest,
   type VoterSetResponse,
+  voterRequest,
+  voterSetResponse,
   writeVoterSet,
 } from './messages.ts'
 
@@ -145,7 +147,7 @@ export class VoterService {
   /** Rejects if a node is unreachable, or its disk has failed. */
   async probe(node: string): Promise<void> {
     const request = { kind: 'inspect', epoch: this.electorate.epoch, tombstones: [] } as const
-    readMessage.keysPage(await this.#dependencies.ask(node, request))
+    keysPage.parse(await this.#dependencies.ask(node, request))
   }
 
   /** Handles a prepare or accept request that is already parsed, such as one from this node. */
@@ -180,7 +182,7 @@ export class VoterService {
 
   /** Parses and handles a request from a peer, or without `caller` from this node. */
   async answer(payload: unknown, caller?: ControlCaller): Promise<unknown> {
-    const request = readMessage.request(payload)
+    const request = voterRequest.parse(payload)
     const denial =
       caller && this.#dependencies.gate?.authorizeRequest(request, caller, this.electorate)
     if (denial) return toDenialResponse(denial)
@@ -234,7 +236,7 @@ export class VoterService {
     kind: ExchangeKind,
     { facts }: VoterSet,
   ): Promise<VoterSetResponse> {
-    return readMessage.acquaintance(
+    return voterSetResponse.parse(
       await this.#dependencies.ask(node, { kind, electorate: writeVoterSet(facts) }),
     )
   }

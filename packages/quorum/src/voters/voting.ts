@@ -7,7 +7,7 @@ import type { VoteLimits } from '../registers/register-codec.ts'
 import { type AccessGate, throwIfDenied } from './access-gate.ts'
 import { announceIntent, probeVoters } from './ask-voters.ts'
 import { ElectionService } from './election-service.ts'
-import { type Intent, readMessage, type VoterRequest } from './messages.ts'
+import { type Intent, paxosResponse, type VoterRequest } from './messages.ts'
 import { Registers } from './registers.ts'
 import { RequestBatcher } from './request-batcher.ts'
 import { VoterBackend } from './voter-backend.ts'
@@ -85,7 +85,7 @@ export async function openVoting(
     ask: async (node, request) =>
       node === self
         ? voters.vote(request)
-        : readMessage.answer(throwIfDenied(await batcher.add(node, request))),
+        : paxosResponse.parse(throwIfDenied(await batcher.add(node, request))),
   })
   const isDurable = disk !== memoryDisk
   const elections = new ElectionService({
