@@ -9,7 +9,7 @@ import {
 } from 'nodosum'
 import { type Mark, type MiddlewareOption, marked, refusalError } from '../own-traffic.ts'
 import { type Command, type Count, operations, readClock } from './counter.ts'
-import { applicationId, CounterTable } from './counter-table.ts'
+import { applicationId, CounterTable, noticeTimeoutMs } from './counter-table.ts'
 import { throttledWarning } from './warning.ts'
 import {
   batchMax,
@@ -262,8 +262,6 @@ function refusalWarning(option: MiddlewareOption): (cause: unknown) => void {
   return (cause) => warn(refusalError(option, 'rate-limit', cause).message)
 }
 
-/** A node that takes longer is declared failed, and drops all its last counts when it returns. */
-export const noticeTimeoutMs = 60_000
 /** Past this many waiting keys, a node is told to drop the last counts of the key's whole store. */
 const waitingMax = 10_000
 

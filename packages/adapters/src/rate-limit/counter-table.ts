@@ -1,6 +1,6 @@
 import { type Node, NodosumError, type Schema } from 'nodosum'
 import { keyedState, type LocalState } from 'nodosum/state'
-import { noticeTimeoutMs } from './cluster-counters.ts'
+
 import {
   applyCommand,
   type Command,
@@ -21,6 +21,8 @@ import { parseCounter, prefixLength, prefixOf, type Result } from './wire.ts'
 
 /** One for all limiters, because every application takes space in gossip. */
 export const applicationId = 'rate-limits'
+/** A node that takes longer to hear of a reset is declared failed, and drops all its last counts when it returns. */
+export const noticeTimeoutMs = 60_000
 const scopesMax = 100_000
 const recentResets = 10_000
 /** Ids only have to differ between successive counters of one key. */
