@@ -3,6 +3,7 @@ import { inRootContext } from '@nodosum/kernel/node/internal'
 import { topicHandler } from '../base/current-handler.ts'
 import { callHandler, HandlerContext, type MessageContext } from '../contracts/handler-context.ts'
 import type { Gap, SubscribeOptions } from '../contracts/topic-calls.ts'
+import type { TopicDrain } from '../environment/topic-drain.ts'
 import { type AdapterMark, adapterMarkOf, setAdapterMark } from '../middleware/adapter-mark.ts'
 import { runTraced } from '../receive/tracing.ts'
 import {
@@ -12,7 +13,6 @@ import {
   type SubscriptionOwner,
   type SubscriptionTerms,
 } from './subscription.ts'
-import type { TopicDrain } from './topic-drain.ts'
 
 export type TopicHandler = (payload: unknown, context: MessageContext) => unknown
 

@@ -1,7 +1,7 @@
 import { NodosumError } from '@nodosum/kernel'
 import type { Gap, SubscriptionIterator } from '../contracts/topic-calls.ts'
+import type { TopicDrain } from '../environment/topic-drain.ts'
 import { BaseSubscription, type Delivery, ownPayload } from './subscription.ts'
-import type { TopicDrain } from './topic-drain.ts'
 
 type Result = Awaited<ReturnType<SubscriptionIterator['next']>>
 

@@ -8,9 +8,9 @@ import type { TopicMethod } from '../contracts/method.ts'
 import type { TopicCalls, TopicSnapshot } from '../contracts/topic-calls.ts'
 import { copiedKey } from '../contracts/topic-key.ts'
 import type { PublishOptions } from '../contracts/typed-calls.ts'
+import { TopicDrain } from '../environment/topic-drain.ts'
 import { burstBytesMax, copyOverheadBytes } from '../overload/broadcast-budget.ts'
 import type { TopicDependencies } from './dependencies.ts'
-import { TopicDrain } from './topic-drain.ts'
 import type { TopicService } from './topic-service.ts'
 
 let Service: typeof TopicService | null = null

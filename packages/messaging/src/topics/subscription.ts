@@ -5,6 +5,7 @@ import type { TopicMethod } from '../contracts/method.ts'
 import type { Gap, Subscription } from '../contracts/topic-calls.ts'
 import type { KeyPattern } from '../contracts/topic-key.ts'
 import type { Environment } from '../environment/environment.ts'
+import type { TopicDrain } from '../environment/topic-drain.ts'
 import {
   type BroadcastBudget,
   copyOverheadBytes,
@@ -12,7 +13,6 @@ import {
 } from '../overload/broadcast-budget.ts'
 import type { Envelope } from '../wire/envelope.ts'
 import type { StubReader } from './keys/stub-reader.ts'
-import type { TopicDrain } from './topic-drain.ts'
 import type { Topic } from './topic-table.ts'
 
 /** How far one subscription may fall behind, in unread messages or unfinished handlers. */

@@ -1,5 +1,5 @@
 import type { DrainStep } from '@nodosum/kernel/internal'
-import type { Environment } from '../environment/environment.ts'
+import type { Environment } from './environment.ts'
 
 /** A subscription, or a publisher's lane in which messages wait. */
 export interface Backlog {
