@@ -298,6 +298,17 @@ test('the executable exits by itself after it has connected as a client or to th
   }
 })
 
+test('the executable exits by itself after it has refused an outdated schema', async () => {
+  const { pool, start, env } = await deployment('outdated')
+  await (await start('a')).close()
+  await pool.query(
+    'DROP TABLE nodosum.known_clusters; DELETE FROM nodosum.migrations WHERE number > 10',
+  )
+  expect(
+    await runExecutable(['jobs', '--via', 'database', '--cluster', 'shop'], env),
+  ).toMatchObject(says(69, /011-clusters.sql/))
+})
+
 test('a wrong token, a mistyped subcommand and a malformed URL are named as such', async () => {
   const { start } = await deployment('mistakes')
   const node = await start('a', { admin: { port: 0, tokens: { read: 'r'.repeat(32) } } })

@@ -27,7 +27,11 @@ export function startNode(
   ports: NodePorts,
   monitoring: Monitoring = new Monitoring(ports.scheduler),
 ): Promise<Started> {
-  return inRootContext(() => start(config, logger, ports, monitoring))
+  return inRootContext(() => start(config, logger, ports, monitoring)).catch((error: unknown) => {
+    // Its timer would keep the process alive.
+    monitoring.probes.loop.close()
+    throw error
+  })
 }
 
 /** How long the start waits for a voter's admission. It then continues unready, so that it can be recovered. */
