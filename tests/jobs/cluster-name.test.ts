@@ -199,14 +199,12 @@ it('a client node becomes healthy when the first server of its cluster appears',
   await expect.poll(() => store()?.status).toBe('ok')
 })
 
-it('a mistyped client that began before the first server is refused later', async () => {
+it('a mistyped client that began before the first server is refused from then on', async () => {
   const { clientOf, start } = await database()
   const { enqueue } = clientOf('shpo')
   await enqueue(mail.send, 'a')
   await (await start('shop')).close()
-  await expect
-    .poll(() => enqueue(mail.send, 'a').catch((error: unknown) => error))
-    .toMatchObject(unknown('shpo', 'shop'))
+  await expect(enqueue(mail.send, 'a')).rejects.toMatchObject(unknown('shpo', 'shop'))
 })
 
 it('clients are accepted whose servers have started before the table of clusters existed', async () => {

@@ -164,13 +164,13 @@ export class ClusterRecord {
     if (this.#isServer) return write()
     const { isKnown, names } = this.#reading
     const isUnverified = !isKnown && this.#process.role === 'client'
-    if (this.#lacksKeys || (isUnverified && names.length > 0))
+    if (this.#lacksKeys || (isUnverified && (names.length > 0 || transaction === undefined)))
       return this.#reread(transaction).then(() => {
         if (isUnverified) checkName(this.#process, this.#reading)
         if (this.#lacksKeys) throw missingKeysError(this.#process)
         return this.#run(write)
       })
-    // This client has opened before the first server of any cluster.
+    // No server of any cluster had started at the last reading, and a caller's COMMIT may not wait for the next.
     if (isUnverified) void this.#reread()
     return this.#run(write)
   }
