@@ -163,7 +163,7 @@ it('a start waits for a backup until join.timeoutMs, while statements go on', as
   const isRetrying = `SELECT FROM pg_stat_activity WHERE wait_event = 'PgSleep'`
   await expect.poll(() => sql(isRetrying)).toHaveLength(1)
   const hasty = expect(start({ store, join: { timeoutMs: 1_000 } })).rejects.toThrow(
-    /join.timeoutMs.*lock timeout.*010-groups.sql/,
+    /join.timeoutMs.*lock timeout.*try again.*010-groups.sql/,
   )
   const hasWaited = async () => {
     await sql(`SET LOCAL lock_timeout = '2s'; DELETE FROM nodosum.messages`)

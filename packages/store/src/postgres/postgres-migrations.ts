@@ -122,8 +122,9 @@ function missingError(
   const files = migrations.filter(
     (one) => missing.includes(one) || (one.number > first.number && pending.includes(one)),
   )
+  const wait = cause.class === 'permanent' ? '' : 'try again, as when a backup has ended, or '
   const some = `, or only ${files.map(fileOf).join(', ')} from postgres/migrations`
-  const message = `the schema ${schema} lacks migrations (${cause.message}): as its owner, call createPostgresTables(client) or run postgres/schema.sql${files.length < migrations.length ? some : ''}`
+  const message = `the schema ${schema} lacks migrations (${cause.message}): ${wait}as its owner, call createPostgresTables(client) or run postgres/schema.sql${files.length < migrations.length ? some : ''}`
   return storeFailed(cause.class, message, cause.cause)
 }
 
