@@ -16,7 +16,7 @@ const range = (count: number): number[] => Array.from({ length: count }, (_, ind
 type Ask = (
   method: typeof orders.fulfil | typeof orders.reserve | typeof billing.charge,
   value: number,
-  options?: { orderingKey: string },
+  options?: { orderingKey?: string; group?: string },
 ) => Promise<number>
 
 /** `web` enqueues the parents. Each worker enqueues and awaits children through `ask`. */
@@ -169,4 +169,57 @@ it.each([
   held.resolve(0)
   await cluster.until('all orders are fulfilled', () => counts.done === 20)
   expect(counts.max).toBe(max)
+})
+
+describe.each([
+  ['memory', undefined],
+  ['PostgreSQL', postgresStores(server)],
+])('in %s', (_, stores) => {
+  it.each([
+    ['ordering key', (name: string) => ({ orderingKey: name })],
+    ['group', (name: string) => ({ group: name, groupConcurrencyMax: 1 })],
+  ])('parents that await only the last child of their %s finish', async (_, optionsOf) => {
+    const { counts, during } = gauge()
+    const reserved: number[] = []
+    const { cluster, fulfil } = await start(stores, true, {
+      worker: (ask) =>
+        orders.implement({
+          fulfil: (order, { node }) =>
+            during(async () => {
+              const options = optionsOf(`order-${order}`)
+              await node.enqueue(orders.reserve, order * 10, options)
+              await ask(orders.reserve, order * 10 + 1, options)
+            }),
+          reserve: (item) => reserved.push(item),
+        }),
+    })
+    await fulfil(range(8))
+    await cluster.until('all orders are fulfilled', () => counts.done === 8)
+    await cluster.until('all items are reserved', () => reserved.length === 16)
+    expect(counts.max).toBe(5)
+  })
+})
+
+it.each([
+  ['have the ordering keys of their parents', 'own', true],
+  ['are behind many others that advance', 'other', false],
+  ['are paused', 'paused', false],
+])('health tells whether default slots are blocked if children %s', async (_, key, isNamed) => {
+  const { cluster } = await start(undefined, true, {
+    worker: (ask) =>
+      orders.implement({
+        async fulfil(order, { node }) {
+          const options = { orderingKey: `${key}-${order}` }
+          await node.enqueueMany(orders.reserve, range(60), options)
+          return await ask(orders.reserve, order, options)
+        },
+        reserve: (item) => item,
+      }),
+  })
+  const worker = cluster.node('worker')
+  if (key === 'paused') await cluster.run(worker.jobs.pause(orders.reserve))
+  for (const order of range(5))
+    await cluster.run(worker.enqueue(orders.fulfil, order, { orderingKey: `own-${order}` }))
+  await cluster.advance(20_000)
+  expect(JSON.stringify(worker.health()).includes('orders await their own queue')).toBe(isNamed)
 })

@@ -109,6 +109,11 @@ export class RunningJobs {
     })
   }
 
+  /** On the monotonic clock. */
+  lastSucceededMs(application: string): number {
+    return Math.max(...(this.#succeededMs.get(application)?.values() ?? []))
+  }
+
   isRunning(id: string): boolean {
     return this.#running.has(id)
   }

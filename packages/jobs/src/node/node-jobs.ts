@@ -20,6 +20,7 @@ import { JobInspector } from '../queries/job-inspector.ts'
 import { nodeJobs } from '../queries/node-api.ts'
 import type { JobQuery } from '../queries/query-table.ts'
 import { stuckJobProblems } from '../stats/stuck-jobs.ts'
+import { toleratedWaitMs } from '../stats/wait-causes.ts'
 import { HandlerWaits, type ParentDependencies } from '../waiters/handler-waits.ts'
 import { withLargeReports } from '../waiters/job-reporter.ts'
 import { withLoopback } from '../workers/job-channel.ts'
@@ -258,14 +259,22 @@ export class NodeJobs {
   }
 
   #blockedQueues(): HealthProblem[] {
-    const { scheduler, handlersOf } = this.#host
+    const { scheduler, options } = this.#host
     const running = Map.groupBy(this.running.all, ({ application }) => application)
-    return [...running].flatMap(([application, attempts]) => {
+    return [...running].flatMap(([application, contexts]) => {
       const slots = this.workers.slotsOf(application)
-      // The default slots are lent, so only the limit that jobs share with messages can block such a queue.
-      const isFull =
-        handlersOf(application)?.messagesAreFull || slots?.permits?.isAtConcurrencyLimit
-      return isFull ? HandlerWaits.problems(application, attempts, scheduler) : []
+      if (!slots?.isFull && !slots?.permits?.isAtConcurrencyLimit) return []
+      // These jobs wait by the user's choice.
+      const isHeldBack =
+        slots.permits?.limitReached === 'cluster-rate' ||
+        this.stored.sender?.pauses.affects(application)
+      if (isHeldBack && slots.hasDefaultLimit) return []
+      const queue = {
+        ...{ application, contexts, lendsSlots: slots.hasDefaultLimit },
+        succeededMs: this.running.lastSucceededMs(application),
+        toleratedMs: toleratedWaitMs(options),
+      }
+      return HandlerWaits.problems(queue, scheduler)
     })
   }
 

@@ -1,7 +1,7 @@
-/** Tracks which jobs each handler awaits, and finds the queues that cannot advance because a limit is not lent. */
+/** Tracks which jobs each handler awaits, and finds the queues whose slots are all held by such handlers. */
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { Clock, HealthProblem } from '@nodosum/kernel'
-import { formatAge, wallTimeOf } from '@nodosum/kernel/internal'
+import { formatAge, listNames, wallTimeOf } from '@nodosum/kernel/internal'
 import { stuckJobsTitle } from '@nodosum/messaging/internal'
 import { backlogTitle } from '../problem-titles.ts'
 import type { JobStatus } from '../records/job-status.ts'
@@ -36,6 +36,17 @@ export interface ParentDependencies<Context> {
   childrenOf(context: Context): Children
 }
 
+interface FullQueue {
+  readonly application: string
+  /** Those of its running jobs. */
+  readonly contexts: readonly object[]
+  readonly lendsSlots: boolean
+  /** When one of its jobs last succeeded on this node. An awaited job may be behind many others that do advance. */
+  readonly succeededMs: number
+  /** How long a job of another queue may wait. That queue may only have a backlog. */
+  readonly toleratedMs: number
+}
+
 type Context = { readonly application: string }
 
 /** The jobs that one run of a handler awaits. */
@@ -45,8 +56,6 @@ export class HandlerWaits {
   /** Each with its next `Child.round`. */
   readonly #awaited = new Map<Awaited, number>()
   #children: Children | null = null
-  /** How many of them belong to the handler's own application. */
-  #own = 0
   /** A wait that is aborted and repeated does not reset this; only the end of an awaited job does. */
   #sinceMs: number | null = null
 
@@ -76,25 +85,27 @@ export class HandlerWaits {
     return waits !== undefined && waits.#awaited.size > 0
   }
 
-  /** @param contexts those of the running jobs of an application that has no free slot on this node */
-  static problems(application: string, contexts: readonly object[], clock: Clock): HealthProblem[] {
-    let sinceMs = Number.NEGATIVE_INFINITY
-    let needsSlot = false
+  /** Judges an application that has no free slot on this node. */
+  static problems(queue: FullQueue, clock: Clock): HealthProblem[] {
+    const { application, contexts } = queue
+    let sinceMs = queue.succeededMs
+    const needed = new Set<string>()
     for (const context of contexts) {
       const waits = byContext.get(context)
-      if (waits === undefined || waits.#own === 0) return []
+      if (waits === undefined || waits.#awaited.size === 0) return []
       sinceMs = Math.max(sinceMs, Number(waits.#sinceMs))
-      needsSlot ||= [...waits.#awaited.keys()].some(
-        (one) => waits.#isOwn(one) && one.found?.state === 'waiting',
-      )
+      for (const { wait, found } of waits.#awaited.keys())
+        if (found?.state === 'waiting') needed.add(wait.application)
     }
-    if (!needsSlot || clock.nowMs() - sinceMs < blockedAfterMs) return []
+    const [isOwn, blockedMs] = [needed.has(application), clock.nowMs() - sinceMs]
+    if (needed.size === 0 || blockedMs < (isOwn ? blockedAfterMs : queue.toleratedMs)) return []
     return [
       {
-        title: `Jobs of ${application} await their own queue`,
-        detail: `for ${formatAge(clock.nowMs() - sinceMs)}, every slot of ${application} on this node (${contexts.length}) has been held by a job that awaits other jobs of ${application}, which need a slot to start`,
-        remedy:
-          'A limit that you have set is never lent. Remove handlerConcurrencyMax or clusterConcurrencyMax, move the awaited methods to a contract of their own, or call context.postpone instead of waiting.',
+        title: `Jobs of ${application} await ${isOwn ? 'their own queue' : 'jobs that do not start'}`,
+        detail: `for ${formatAge(blockedMs)}, every slot of ${application} on this node (${contexts.length}) has been held by a job that awaits other jobs, and those of ${listNames([...needed])} have not started`,
+        remedy: queue.lendsSlots
+          ? 'Find the awaited jobs with "nodosum jobs list --state waiting". They may be paused, lack a worker, or wait for an ordering key or a group that their parent holds.'
+          : 'A limit that you have set is never lent. Remove handlerConcurrencyMax or clusterConcurrencyMax, move the awaited methods to a contract of their own, or call context.postpone instead of waiting.',
         sinceMs: wallTimeOf(clock, sinceMs),
         subject: { kind: 'queue', name: application },
         explains: [backlogTitle(application), stuckJobsTitle(application)],
@@ -104,8 +115,6 @@ export class HandlerWaits {
 
   add(awaited: Awaited): void {
     if (this.#awaited.set(awaited, 0).size === 1) this.#dependencies.onWaiting(this.#context)
-    if (!this.#isOwn(awaited)) return
-    this.#own += 1
     this.#sinceMs ??= this.#dependencies.clock.nowMs()
   }
 
@@ -121,12 +130,7 @@ export class HandlerWaits {
 
   delete(awaited: Awaited, hasFinished: boolean): void {
     this.#awaited.delete(awaited)
-    if (!this.#isOwn(awaited)) return
-    this.#own -= 1
-    if (hasFinished) this.#sinceMs = this.#own === 0 ? null : this.#dependencies.clock.nowMs()
-  }
-
-  #isOwn({ wait }: Awaited): boolean {
-    return wait.application === this.#context.application
+    if (hasFinished)
+      this.#sinceMs = this.#awaited.size === 0 ? null : this.#dependencies.clock.nowMs()
   }
 }

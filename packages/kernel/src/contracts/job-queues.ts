@@ -89,7 +89,10 @@ export interface JobQueues {
   reschedule(id: string, dueMs: number): Promise<boolean>
   /** Resolves with a pending job's priority, which `raisePriority` may have changed, or with null. */
   priorityOf(id: string): Promise<number | null>
-  /** Gives those of an application's jobs that are not running at least this priority, until they are next put back. */
+  /**
+   * Gives those of an application's jobs that are not running at least this priority, until they are next put back.
+   * The earlier jobs of their ordering keys get it too, or at least the first of each key, because those have to run first.
+   */
   raisePriority(application: string, ids: readonly string[], priority: number): Promise<void>
   /** Marks a job until its next attempt is claimed. See `wokenMs` of a settlement. */
   markWoken(id: string, transaction?: DatabaseClient): Promise<void>

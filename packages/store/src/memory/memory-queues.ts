@@ -214,10 +214,20 @@ export function memoryQueues(
     priorityOf: async (id) => pending().find((row) => row.id === id)?.queue.priority ?? null,
     raisePriority: async (application, ids, priority) => {
       const wanted = new Set(ids)
-      for (const row of pending()) {
+      const idle = [...pending()].filter(
+        (row) => row.application === application && !row.queue.isRunning,
+      )
+      const lastByKey = new Map<string | undefined, number>()
+      for (const { id, position, queue } of idle)
+        if (wanted.has(id) && queue.orderingKey !== undefined)
+          lastByKey.set(
+            queue.orderingKey,
+            Math.max(position, lastByKey.get(queue.orderingKey) ?? 0),
+          )
+      for (const row of idle) {
         const { queue } = row
-        if (!wanted.has(row.id) || row.application !== application || queue.isRunning) continue
-        if (queue.priority < priority)
+        const isAhead = row.position < (lastByKey.get(queue.orderingKey) ?? 0)
+        if ((wanted.has(row.id) || isAhead) && queue.priority < priority)
           rows.set(row.position, { ...row, queue: { ...queue, priority } })
       }
     },

@@ -195,6 +195,9 @@ export type QueueSql = Readonly<
   >
 >
 
+/** Bounds the work of `raisePriority` for a key with a long backlog. A waiter repeats the call at each of its polls. */
+const raisedPerKeyMax = 100
+
 /** A claimed row is due within five minutes. The rest of this margin is for clock skew. */
 const heldMaxMs = 600_000
 
@@ -469,9 +472,19 @@ export function queueSql(settings: SqlSettings): QueueSql {
       WHERE ${own} AND id = $2 AND ${whileOpen} RETURNING id`,
     priorityOf: `SELECT priority FROM ${messages} WHERE ${own} AND id = $2`,
     // Skips the rows that a claim or an app's transaction has locked. A waiter repeats the call.
-    raisePriority: `UPDATE ${messages} SET priority = $4::int WHERE position = ANY (ARRAY(
-        SELECT position FROM ${messages} WHERE id = ANY (ARRAY(SELECT jsonb_array_elements_text($3::text::jsonb)))
-          AND ${own} AND application || '' = $2 AND priority + 0 < $4::int AND NOT running FOR NO KEY UPDATE SKIP LOCKED))
+    // The range on the key makes the planner use the index of keys, rather than scan the primary key.
+    raisePriority: `WITH named AS MATERIALIZED (SELECT position, ordering_key FROM ${messages}
+        WHERE id = ANY (ARRAY(SELECT jsonb_array_elements_text($3::text::jsonb)))
+          AND ${own} AND application || '' = $2 AND NOT running)
+      UPDATE ${messages} SET priority = $4::int WHERE position = ANY (ARRAY(
+        SELECT position FROM ${messages} WHERE position = ANY (ARRAY(SELECT position FROM named) || ARRAY(
+            SELECT first.position
+            FROM (SELECT ordering_key, max(position) AS last FROM named WHERE ordering_key IS NOT NULL GROUP BY 1) AS job,
+              LATERAL (SELECT position FROM ${messages} WHERE cluster = $1 AND application = $2
+                AND ordering_key <= job.ordering_key AND (ordering_key, position) >= (job.ordering_key, 0)
+                ORDER BY ordering_key, position LIMIT ${raisedPerKeyMax}) AS first
+            WHERE first.position < job.last))
+          AND priority + 0 < $4::int AND NOT running FOR NO KEY UPDATE SKIP LOCKED))
       RETURNING ${placeColumns}`,
     // A blocked job that loses its limit becomes due, because no group would wake it.
     rewrite: `WITH ${given} UPDATE ${messages} SET envelope = ${value(1)}, priority = ${value(2, 'int')},
