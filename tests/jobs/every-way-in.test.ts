@@ -7,7 +7,7 @@ import { createTestCluster } from 'nodosum/testing'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { z } from 'zod'
 import { onePostgres } from '../../tools/test-support/src/postgres-server.ts'
-import { coded } from './report-cluster.ts'
+import { coded, inTransaction } from './report-cluster.ts'
 
 const postgres = onePostgres()
 
@@ -143,6 +143,40 @@ it.each(['node', 'client'] as const)('%s.enqueueMany checks all sizes first', as
     details: { index: 1 },
   })
   expect(await all.rows()).toEqual([])
+})
+
+describe.each(['node', 'client'] as const)('%s.enqueueMany that fails halfway', (name) => {
+  async function failing(firstRefused: number) {
+    const all = await setUp()
+    await all.pool.query(
+      `ALTER TABLE ${all.schema}.messages ADD CHECK (position < ${firstRefused})`,
+    )
+    const payloads = Array.from({ length: 2_500 }, (_, index) => ({ text: String(index) }))
+    const enqueue = (options?: object) =>
+      all[name].enqueueMany(mail.send, payloads, options).catch((error) => error)
+    return { ...all, enqueue }
+  }
+
+  it('is ambiguous, and counts what it has stored', async () => {
+    const { enqueue, rows } = await failing(2_200)
+    const error = await enqueue()
+    const { length: stored } = await rows()
+    expect(stored).toBeGreaterThan(1_000)
+    expect(error).toMatchObject({
+      class: 'ambiguous',
+      details: { stored },
+      cause: coded('STORE_FAILED'),
+    })
+    expect(error.message).toContain(`has stored ${stored} of 2500 jobs`)
+  })
+
+  it('keeps its class if nothing stays stored', async () => {
+    const { enqueue, pool, rows } = await failing(2_200)
+    const error = await inTransaction(pool, (transaction) => enqueue({ transaction }))
+    expect([error.class, await rows()]).toEqual(['permanent', []])
+    // The sequence is now beyond the limit.
+    expect([(await enqueue()).class, await rows()]).toEqual(['permanent', []])
+  })
 })
 
 it('a test cluster matches the jobs of each call with their runs', async () => {

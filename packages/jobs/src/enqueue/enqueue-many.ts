@@ -1,4 +1,4 @@
-import { isNodosumError, type Scheduler } from '@nodosum/kernel'
+import { isNodosumError, NodosumError, type Scheduler } from '@nodosum/kernel'
 import { catchRejection, sleep } from '@nodosum/kernel/internal'
 import type {
   Enqueued,
@@ -81,13 +81,51 @@ export async function enqueueMany(
 
     const enqueued: Enqueued[] = []
     const store = async (jobs: readonly Job[]): Promise<void> => {
-      for (const batch of batchesOf(jobs))
-        enqueued.push(...(await allOf(batch.map((job) => job.store()))))
+      for (const batch of batchesOf(jobs)) {
+        const errors: unknown[] = []
+        for (const result of await Promise.allSettled(batch.map((job) => job.store()))) {
+          if (result.status === 'fulfilled') enqueued.push(result.value)
+          else errors.push(result.reason)
+        }
+        if (errors.length > 0) throw errors.find(isAmbiguous) ?? errors[0]
+      }
     }
-    for (const jobs of kept) await store(jobs)
-    for await (const jobs of batchesFrom(enqueued.length)) await store(jobs)
+    try {
+      for (const jobs of kept) await store(jobs)
+      for await (const jobs of batchesFrom(enqueued.length)) await store(jobs)
+    } catch (error) {
+      const stored = enqueued.filter(
+        ({ messageId, status }) => messageId && status !== 'kept',
+      ).length
+      if (stored === 0 || (shared.transaction !== undefined && abortsTransaction(error)))
+        throw error
+      throw partlyStored(error, stored, all.length)
+    }
     return enqueued
   })
+}
+
+function isAmbiguous(error: unknown): boolean {
+  return isNodosumError(error) && error.class === 'ambiguous'
+}
+
+/** A statement that fails takes the earlier jobs of its transaction with it. */
+function abortsTransaction(error: unknown): boolean {
+  return isNodosumError(error, 'ERR_NODOSUM_STORE_FAILED') && !error.details.transactionEnded
+}
+
+/** Any other class would promise that nothing was stored, and a repeat would then store these jobs twice. */
+function partlyStored(cause: unknown, stored: number, total: number): NodosumError {
+  const own = isNodosumError(cause) ? cause : null
+  const count = `${isAmbiguous(cause) ? 'at least ' : ''}${stored} of ${total} jobs`
+  const remedy = 'to repeat the call safely, give each job an id, or use a transaction'
+  const message = `${enqueueManyCall} has stored ${count}; ${remedy}. It failed with: ${own?.message ?? 'the error in its cause'}`
+  const details = { ...own?.details, stored }
+  const error = new NodosumError(own?.code ?? 'ERR_NODOSUM_STORE_FAILED', message, {
+    cause,
+    details,
+  })
+  return Object.assign(error, { class: 'ambiguous', retryable: false })
 }
 
 async function* preparedBatches(

@@ -68,9 +68,10 @@ export interface EnqueueCall {
 export interface EnqueueCalls extends EnqueueCall {
   /**
    * Validates all payloads, then stores one job for each, in batches. Resolves with the results in the same order.
-   * Without `transaction`, a failure to store one job can leave others stored. Do not change the payloads meanwhile.
+   * Do not change the payloads meanwhile.
    *
-   * @throws the errors of `enqueue`. For an invalid job, `details.index` is its place in the array
+   * @throws the errors of `enqueue`. For an invalid job, `details.index` is its place in the array. If
+   * some jobs are stored, the class is `ambiguous`, and `details.stored` counts them
    */
   enqueueMany<Payload extends Schema>(
     method: MessageMethod<Payload>,
