@@ -13,6 +13,7 @@ export {
   jobFailure,
   keyMovedFailure,
   keyReused,
+  postponementMsOf,
   ReadyFailure,
   RemoteError,
   refusal,

@@ -1,7 +1,7 @@
 import { inspect } from 'node:util'
 import { isNodosumError, NodosumError } from '@nodosum/kernel'
 import { PayloadCodec } from '@nodosum/kernel/codec'
-import { isBytes, isPlainArray, isPlainObject } from '@nodosum/kernel/internal'
+import { BoundedMap, isBytes, isPlainArray, isPlainObject } from '@nodosum/kernel/internal'
 
 /** A send or request by application code. A call to a list of nodes has one entry per node. */
 interface RecordedSend extends Pick<RecordedDelivery, 'application' | 'kind' | 'from' | 'payload'> {
@@ -23,6 +23,13 @@ export interface RecordedDelivery {
   readonly handler: 'running' | 'done' | 'threw'
 }
 
+/** One successful call of `emit`. */
+export interface RecordedEvent {
+  readonly name: string
+  readonly from: string
+  readonly payload: unknown
+}
+
 /** Compares sent messages with handler invocations. Requests are excluded, because each gets a reply. */
 export interface DeliveryAccount {
   readonly accepted: number
@@ -37,12 +44,17 @@ export interface DeliveryAccount {
 
 type Mutable<Entry> = { -readonly [K in keyof Entry]: Entry[K] } & { readonly key: string }
 
+const errorsMax = 5
+
 /** Records application calls and handler invocations, independently of the nodes' own counters. */
 export class DeliveryBook {
   readonly #entriesMax: number
   readonly #sends: Mutable<RecordedSend>[] = []
   readonly #deliveries: Mutable<RecordedDelivery>[] = []
   readonly #undelivered: { application: string; from: string; to: string; messageId: string }[] = []
+  readonly #events: RecordedEvent[] = []
+  /** How often each of the latest errors was thrown, by its description. */
+  readonly #errors = new BoundedMap<string, number>(errorsMax)
   #omitted = 0
 
   constructor(entriesMax: number) {
@@ -51,6 +63,28 @@ export class DeliveryBook {
 
   get deliveries(): readonly RecordedDelivery[] {
     return this.#requireComplete(this.#deliveries)
+  }
+
+  get events(): readonly RecordedEvent[] {
+    return this.#requireComplete(this.#events)
+  }
+
+  /** The latest errors of handlers, one line each. */
+  get errors(): string[] {
+    return Array.from(this.#errors.entries(), ([text, times]) =>
+      times === 1 ? text : `${text} (${times} times)`,
+    )
+  }
+
+  emitted(event: RecordedEvent): void {
+    if (this.#hasCapacity()) this.#events.push(event)
+  }
+
+  /** @param handler names the application, and the method if there is one */
+  threw(handler: string, error: unknown): void {
+    const text = `${handler}: ${Error.isError(error) ? `${error.name}: ${error.message}` : brief(error)}`
+    const times = (this.#errors.get(text) ?? 0) + 1
+    this.#errors.setNewest(text, times)
   }
 
   /** @returns a function that records the result of the call */
@@ -128,7 +162,8 @@ export class DeliveryBook {
 
   /** Returns whether another entry fits. If not, counts the entry as omitted. */
   #hasCapacity(): boolean {
-    if (this.#sends.length + this.#deliveries.length < this.#entriesMax) return true
+    if (this.#sends.length + this.#deliveries.length + this.#events.length < this.#entriesMax)
+      return true
     this.#omitted += 1
     return false
   }

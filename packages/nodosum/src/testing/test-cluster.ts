@@ -12,7 +12,12 @@
 import { AssertionError } from 'node:assert'
 import { inspect, isDeepStrictEqual } from 'node:util'
 import { NodosumError, parseNodeId, type Scheduler, seededRandom } from '@nodosum/kernel'
-import { MessagingService } from '@nodosum/messaging'
+import {
+  type EventDefinition,
+  type InputOf,
+  MessagingService,
+  type Schema,
+} from '@nodosum/messaging'
 import { hasTracer } from '@nodosum/observability/internal'
 import { TraceHash } from '@nodosum/testkit/internal'
 import type { Node } from '../api/node.ts'
@@ -26,6 +31,7 @@ import {
   type DeliveryAccount,
   DeliveryBook,
   type RecordedDelivery,
+  type RecordedEvent,
 } from './delivery-book.ts'
 import { MemoryNetwork, type NetworkQuality } from './memory-network.ts'
 import {
@@ -53,6 +59,14 @@ export interface DeliveryMatch extends WaitOptions {
   readonly payload?: unknown
   readonly where?: ((delivery: RecordedDelivery) => boolean) | undefined
   /** The exact number of deliveries. Default: 1. */
+  readonly times?: number | undefined
+}
+
+/** Selects events. Omitted fields match anything. */
+export interface EventMatch<Payload = unknown> extends Pick<DeliveryMatch, 'from' | 'withinMs'> {
+  /** Matches if `emit` was given a deeply equal payload. */
+  readonly payload?: Payload
+  /** The exact number of events. Default: 1. */
   readonly times?: number | undefined
 }
 
@@ -304,19 +318,54 @@ export class TestCluster implements AsyncDisposable {
     application: string,
     match: DeliveryMatch = {},
   ): Promise<readonly RecordedDelivery[]> {
-    const { times = 1 } = match
-    const all = (): readonly RecordedDelivery[] =>
-      this.#book.deliveries.filter((one) => one.application === application)
-    const find = (): readonly RecordedDelivery[] => all().filter((one) => matches(one, match))
-    const limitMs = match.withinMs ?? this.#timeoutMs
-    await this.#time.until(() => find().length >= times, limitMs)
-    const found = find()
+    return await this.#expect(`deliveries for ${application}`, match, {
+      all: () => this.#book.deliveries.filter((one) => one.application === application),
+      isWanted: (one) => matches(one, match),
+      describe: ({ from, to, lane, payload }) => `${from} > ${to} (${lane}): ${brief(payload)}`,
+    })
+  }
+
+  /** All events that nodes have emitted, in order, also those without a subscriber. */
+  get events(): readonly RecordedEvent[] {
+    return this.#book.events
+  }
+
+  /**
+   * Advances time until the event has been emitted `times` times as the match says.
+   *
+   * @returns the matching events
+   * @throws AssertionError if there are too many events, or still too few after `withinMs`
+   */
+  async expectEmitted<Payload extends Schema>(
+    { name }: EventDefinition<Payload>,
+    match: EventMatch<InputOf<Payload>> = {},
+  ): Promise<readonly RecordedEvent[]> {
+    return await this.#expect(`events ${name}`, match, {
+      all: () => this.#book.events.filter((one) => one.name === name),
+      isWanted: (one) => isFromWith(one, match),
+      describe: ({ from, payload }) => `${from}: ${brief(payload)}`,
+    })
+  }
+
+  async #expect<Entry>(
+    what: string,
+    match: DeliveryMatch,
+    {
+      all,
+      isWanted,
+      describe,
+    }: {
+      readonly all: () => readonly Entry[]
+      readonly isWanted: (entry: Entry) => boolean
+      readonly describe: (entry: Entry) => string
+    },
+  ): Promise<readonly Entry[]> {
+    const { times = 1, withinMs = this.#timeoutMs } = match
+    await this.#time.until(() => all().filter(isWanted).length >= times, withinMs)
+    const found = all().filter(isWanted)
     if (found.length === times) return found
-    const others = all().map(
-      ({ from, to, lane, payload }) => `${from} > ${to} (${lane}): ${brief(payload)}`,
-    )
-    const summary = `expected ${times} deliveries for ${application}${describeMatch(match)}, got ${found.length}; all of its deliveries (${others.length}):`
-    throw this.#failure([summary, ...others.slice(0, 20)].join('\n  '))
+    const summary = `expected ${times} ${what}${describeMatch(match)}, got ${found.length}; all of them (${all().length}):`
+    throw this.#failure([summary, ...all().slice(0, 20).map(describe)].join('\n  '))
   }
 
   /** Compares sent messages with handler invocations, independently of the nodes' own counters. */
@@ -431,15 +480,21 @@ export class TestCluster implements AsyncDisposable {
   #failure(message: string): AssertionError {
     const { seed, time } = this.#config
     const seedHint = time === 'virtual' ? ` (reproduce with seed ${inspect(seed)})` : ''
-    return new AssertionError({ message: message + seedHint, stackStartFn: this.#failure })
+    const { errors } = this.#book
+    const thrown =
+      errors.length === 0 ? '' : ['\nthe latest errors of handlers:', ...errors].join('\n  ')
+    return new AssertionError({ message: message + seedHint + thrown, stackStartFn: this.#failure })
   }
 }
 
+function isFromWith(entry: RecordedDelivery | RecordedEvent, match: DeliveryMatch): boolean {
+  if (entry.from !== (match.from ?? entry.from)) return false
+  return !('payload' in match) || isDeepStrictEqual(asDelivered(match.payload), entry.payload)
+}
+
 function matches(delivery: RecordedDelivery, match: DeliveryMatch): boolean {
-  const { from = delivery.from, to = delivery.to, lane = delivery.lane } = match
-  if (delivery.from !== from || delivery.to !== to || delivery.lane !== lane) return false
-  if ('payload' in match && !isDeepStrictEqual(asDelivered(match.payload), delivery.payload))
-    return false
+  const { to = delivery.to, lane = delivery.lane } = match
+  if (delivery.to !== to || delivery.lane !== lane || !isFromWith(delivery, match)) return false
   return match.where?.(delivery) ?? true
 }
 
