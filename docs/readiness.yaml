@@ -272,6 +272,7 @@ requirements:
       - tests/jobs/kept-jobs.test.ts
       - tests/jobs/groups.test.ts
       - tests/jobs/events.test.ts
+      - tests/jobs/added-subscribers.test.ts
       - tests/jobs/across-runs.test.ts
       - tests/jobs/schedule-runs.test.ts
       - tests/jobs/own-ids-and-steps.test.ts

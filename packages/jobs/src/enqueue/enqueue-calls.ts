@@ -3,7 +3,7 @@
  * reaches a transaction before the caller's COMMIT.
  */
 
-import type { DatabaseClient, Scheduler } from '@nodosum/kernel'
+import type { DatabaseClient, Logger, Scheduler, SharedJobs } from '@nodosum/kernel'
 import type { EncodedPayload } from '@nodosum/kernel/codec'
 import { type CallOptions, described } from '@nodosum/kernel/options/internal'
 import type {
@@ -26,6 +26,7 @@ import {
 } from '@nodosum/messaging/internal'
 import type { StoredCall } from '../records/stored-call.ts'
 import { enqueueMany, enqueueManyCall } from './enqueue-many.ts'
+import { type ClientEvent, storeClientEvent } from './event-subscribers.ts'
 import {
   type CallJob,
   type CheckedOptions,
@@ -48,6 +49,11 @@ export interface Producer {
   readonly scheduler: Scheduler
   readonly options: Parameters<typeof newJob>[2]
   readonly subscribers: Subscribers
+  /** Returns the store in which the servers record their subscribers, at once if it is open. Null on a server. */
+  readonly serversStore:
+    | ((transaction?: DatabaseClient) => SharedJobs | null | Promise<SharedJobs | null>)
+    | null
+  readonly logger: Logger
   readonly outgoing: Environment['outgoing']
   /** This process, as the access rules of a worker see it. */
   readonly sender: StoredCall['sender']
@@ -67,7 +73,7 @@ export interface Producer {
 }
 
 export function enqueueCalls(producer: Producer): EnqueueCalls {
-  const { scheduler, subscribers, outgoing } = producer
+  const { scheduler, subscribers, serversStore, logger, outgoing } = producer
   const enqueueCall = `${producer.name}.enqueue(method, payload, options)`
 
   function withPayload<Result>(
@@ -115,14 +121,21 @@ export function enqueueCalls(producer: Producer): EnqueueCalls {
       throw invalid(`${emitCall} expects the result of event(), not ${what}`)
     }
     checkJobOptions(emitCall, given, emitOptions)
-    const methods = subscribers.of(event)
+    const own = subscribers.of(event)
     const store = (options: EmitOptions): Promise<Enqueued[]> =>
       withPayload(event, payload, async (encoded) => {
-        const jobs = methods.map((method) => ({
-          ...contractJob(producer, emitCall, method, encoded, options),
-          isOfEvent: true,
-        }))
-        return jobs.length === 0 ? [] : await producer.store(jobs, options.transaction)
+        const { transaction } = options
+        const storeFor: ClientEvent['store'] = async (methods, digest) => {
+          const jobs = methods.map((method) => {
+            const job = contractJob(producer, emitCall, method, encoded, options)
+            const call = digest === undefined ? job.call : { ...job.call, subscribers: digest }
+            return { ...job, call, isOfEvent: true }
+          })
+          return jobs.length === 0 ? [] : await producer.store(jobs, transaction)
+        }
+        if (serversStore === null) return await storeFor(own)
+        const emitted = { event, subscribers, transaction, logger, store: storeFor }
+        return await storeClientEvent(emitted, serversStore(transaction))
       })
     const options = copiedOptions(given ?? {})
     if (outgoing === null) return await withBoundTransaction(producer.binder, options, store)

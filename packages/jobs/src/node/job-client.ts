@@ -62,7 +62,7 @@ export function jobClient(
   const { payloadDepthMax: depthMax, payloadItemsMax: itemsMax } = options
   const codec = new PayloadCodec({ depthMax, itemsMax, bytesMax })
   const subscribers = new Subscribers(contracts)
-  const open = clientStore((transaction) => openStore(sender.from, transaction))
+  const { open, current } = clientStore((transaction) => openStore(sender.from, transaction))
 
   const writerOf = (store: MessageStore): JobWriter<StoredCall> => ({
     store,
@@ -79,6 +79,9 @@ export function jobClient(
     scheduler,
     options,
     subscribers,
+    serversStore: (transaction) =>
+      current()?.shared ?? Promise.resolve(open(transaction)).then(({ shared }) => shared),
+    logger,
     sender,
     binder,
     outgoing: null,
@@ -99,7 +102,7 @@ export function jobClient(
     store: async (jobs, transaction) => {
       const signed = jobs.map((job) => {
         producer.check(job)
-        const digest = (job.isOfEvent && subscribers.digest) || undefined
+        const digest = job.call.subscribers ?? ((job.isOfEvent && subscribers.digest) || undefined)
         return { ...job, call: { ...job.call, sender, subscribers: digest } }
       })
       const opening = open(transaction)
@@ -170,12 +173,13 @@ function routeWithoutMembers({ to, features }: StoredCall): string {
 }
 
 /** Opens a job client's store on first use. A call in a transaction waits for no other connection, and gets an open store at once. */
-function clientStore(
-  openStore: (transaction?: DatabaseClient) => Promise<MessageStore>,
-): (transaction?: DatabaseClient) => MessageStore | Promise<MessageStore> {
+function clientStore(openStore: (transaction?: DatabaseClient) => Promise<MessageStore>): {
+  readonly open: (transaction?: DatabaseClient) => MessageStore | Promise<MessageStore>
+  readonly current: () => MessageStore | null
+} {
   /** By transaction, because one caller's rollback must not fail the others. The pool's key is the function `open`. */
   const openings = new WeakMap<object, Promise<MessageStore>>()
-  /** Serves only calls in transactions, because its opening may not have tested the pool's client. */
+  /** Writes only for calls in transactions, because its opening may not have tested the pool's client. */
   let opened: MessageStore | null = null
 
   async function open(transaction?: DatabaseClient): Promise<MessageStore> {
@@ -193,6 +197,9 @@ function clientStore(
     }
   }
 
-  return (transaction) =>
-    transaction !== undefined && opened !== null ? opened : open(transaction)
+  return {
+    open: (transaction) =>
+      transaction !== undefined && opened !== null ? opened : open(transaction),
+    current: () => opened,
+  }
 }

@@ -25,6 +25,8 @@ export class NodeProducer implements Producer {
   readonly scheduler: Producer['scheduler']
   readonly options: Producer['options']
   readonly subscribers: Subscribers
+  readonly serversStore: Producer['serversStore']
+  readonly logger: Producer['logger']
   readonly outgoing: Producer['outgoing']
   readonly #host: JobHost
   readonly #stored: NodeStore
@@ -34,6 +36,12 @@ export class NodeProducer implements Producer {
     this.scheduler = scheduler
     this.options = options
     this.subscribers = host.subscribers
+    const shared = () => stored.store?.shared ?? null
+    this.serversStore =
+      host.isClient && host.openStore
+        ? () => (stored.current === null ? stored.open().then(shared) : shared())
+        : null
+    this.logger = host.logger
     this.outgoing = outgoing
     this.#host = host
     this.#stored = stored
@@ -172,7 +180,7 @@ export class NodeProducer implements Producer {
     const { subscribers, isAlone, isClient } = this.#host
     const call = { ...job.call, sender: this.sender }
     // Other nodes announce their subscribers in a tag.
-    if (job.isOfEvent && (isAlone || isClient)) call.subscribers = subscribers.digest ?? undefined
+    if (job.isOfEvent && (isAlone || isClient)) call.subscribers ??= subscribers.digest ?? undefined
     const { idempotencyKey, orderingKey, to } = call
     if (idempotencyKey === undefined || orderingKey !== undefined || !isRule(to))
       return { ...job, call }

@@ -260,6 +260,9 @@ export class NodeStore {
       await store.close()
       throw error
     })
+    const { isClient, subscriberLists, subscribers } = this.#dependencies
+    if (store.shared !== null && !isClient)
+      await subscriberLists?.record(subscribers.format(), store.shared)
     for (const [application, max] of this.#runningMax)
       store.shared?.queues.limitRunning(application, max)
     this.store = store

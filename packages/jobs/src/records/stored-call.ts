@@ -27,7 +27,7 @@ export interface StoredCall extends Omit<JobOptions, 'expiresInMs'> {
   /** The job options that the call set itself, rather than its contract. Absent in jobs that earlier releases have stored. */
   readonly ownOptions?: readonly string[] | undefined
   readonly features?: JobFeatures | undefined
-  /** On the job of an event: the digest of its emitter's subscribers, unless a tag announces it to the workers. */
+  /** On the job of an event: the digest of the list that its emitter followed, unless a tag announces it to the workers. */
   readonly subscribers?: string | undefined
 }
 

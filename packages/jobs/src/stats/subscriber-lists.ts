@@ -1,5 +1,8 @@
-/** Finds the processes whose option `subscribers` differs from this node's for longer than a deploy takes. */
-import type { Clock, HealthCheck, HealthProblem, NodeId } from '@nodosum/kernel'
+/**
+ * Compares the option `subscribers` of this node with those of other processes. It reports a difference that outlasts a
+ * deploy, and keeps the list in the store for clients while no member differs.
+ */
+import type { Clock, HealthCheck, HealthProblem, NodeId, SharedJobs } from '@nodosum/kernel'
 import {
   formatAge,
   healthCheck,
@@ -42,6 +45,7 @@ export class SubscriberLists {
   readonly #emitted = new Map<string, Emitted>()
   #source: MemberSource | null = null
   #agreedMs = 0
+  #record: (() => Promise<void>) | null = null
 
   constructor(digest: string, clock: Clock) {
     this.#digest = digest
@@ -56,6 +60,17 @@ export class SubscriberLists {
       changed: ({ member }) => this.#memberChanged(member),
       departed: ({ nodeId }) => this.#memberChanged(source.get(nodeId) ?? { nodeId }),
     })
+  }
+
+  /**
+   * Records a server's list now, and again when the last member with another has left. So an aborted rollout leaves no
+   * subscriber behind, and the servers do not overwrite each other during a deploy.
+   */
+  record(list: string, store: SharedJobs): Promise<void> {
+    // The store repeats a write that has failed, and its polls report an outage.
+    this.#record = () =>
+      store.recordSubscribers(this.#members.size === 0 ? list : null).catch(() => undefined)
+    return this.#record()
   }
 
   /** Notes a job that has the digest of its emitter. */
@@ -76,13 +91,15 @@ export class SubscriberLists {
   #memberChanged({ nodeId, state, tags }: Partial<MemberRecord> & { nodeId: NodeId }): void {
     // A member without the tag can neither emit nor implement a subscriber.
     const digest = tags?.[subscribersTag] ?? this.#digest
+    const agreed = this.#members.size === 0
     if (digest === this.#digest || state === 'failed' || state === 'left') {
       this.#members.delete(nodeId)
-      return
+    } else {
+      // The time belongs to the list, so that it outlasts members that replace each other.
+      const same = [...this.#members.values()].find((other) => other.digest === digest)
+      this.#members.set(nodeId, same ?? { digest, sinceMs: this.#clock.wallMs() })
     }
-    // The time belongs to the list, so that it outlasts members that replace each other.
-    const same = [...this.#members.values()].find((other) => other.digest === digest)
-    this.#members.set(nodeId, same ?? { digest, sinceMs: this.#clock.wallMs() })
+    if (agreed !== (this.#members.size === 0)) void this.#record?.()
   }
 
   #sawOtherList(digest: string, from: string, atMs: number): void {

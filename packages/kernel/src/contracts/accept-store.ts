@@ -13,7 +13,7 @@ export const storeMembers: Readonly<Record<string, string>> = {
   shared: `id leaseMs queues appendUnique latestOf snapshot ended find withPayloads change giveWay
     watchReplaced beginStep resumeStep finishStep finishedSteps begunSteps steps pauses setPaused setSchedule
     removeSchedule retimeSchedule pauseSchedule resumeSchedule rewriteSchedule schedules claimSchedules fire startRun
-    endRun lastRuns`,
+    endRun lastRuns recordSubscribers knownSubscribers refreshSubscribers`,
   'shared.queues': `scannedBytes unclaimingIds renew watchKeys recoverKeys limitRunning maintain adoptCount
     abandoned checkVacuum`,
   transactions: 'bindTransaction firstTime undoMockedRecord',

@@ -164,6 +164,18 @@ export interface SharedJobs {
   /** Lists the paused queues: an application, or an application and a method with a space between them. */
   pauses(): Promise<readonly string[]>
   setPaused(name: string, isPaused: boolean): Promise<void>
+  /**
+   * Records a server's list of subscribers, and may restore it from then on. Null ends that, and leaves the record.
+   * A store may ignore a process that was not opened as a server in production.
+   */
+  recordSubscribers(list: string | null): Promise<void>
+  /** Returns the recorded list as this process last saw it, or null if there was none. */
+  knownSubscribers(): string | null
+  /**
+   * Updates `knownSubscribers`, or returns null if that is at most a minute old. With a transaction, it waits for no
+   * other connection, and rejects only if it has aborted that transaction.
+   */
+  refreshSubscribers(transaction?: DatabaseClient): Promise<void> | null
   /** Keeps the next tick of an existing schedule if the timing is the same, or if that tick is due. */
   setSchedule(schedule: ScheduleRow, nowMs: number, transaction?: DatabaseClient): Promise<void>
   removeSchedule(key: string, transaction?: DatabaseClient): Promise<boolean>

@@ -159,6 +159,11 @@ const events = {
     meaning:
       'The backlog of `application` is growing while a worker uses all its default slots. Raise `handlerConcurrencyMax`, or add workers. Logged once per backlog.',
   },
+  'job.subscriber_missed': {
+    levels: ['warn'],
+    meaning:
+      "A client's transaction ended before its `emit` could store the job of a subscriber that the servers have added.",
+  },
   'job.unusable': {
     levels: ['warn'],
     meaning:

@@ -163,7 +163,7 @@ export const keyPartsMax = 4
 
 const keyPartPattern = /^[A-Za-z][A-Za-z0-9_]{0,63}$/
 
-const anyPayload: Schema = {
+export const anyPayload: Schema = {
   '~standard': { version: 1, vendor: 'nodosum', validate: (value) => ({ value }) },
 }
 

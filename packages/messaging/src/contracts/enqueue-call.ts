@@ -80,7 +80,7 @@ export interface EnqueueCalls extends EnqueueCall {
   ): Promise<Enqueued[]>
   /**
    * Stores one job for each subscriber of the event, all or none. Resolves with them, in the order of the option
-   * `subscribers`, when they are on disk or written in your transaction.
+   * `subscribers`, when they are on disk or written in your transaction. A client appends those that the servers have added.
    *
    * @throws the errors of `enqueue`; `CONFIG_INVALID` if this process lacks the option `subscribers`
    */

@@ -1,8 +1,8 @@
-import { hashText } from '@nodosum/kernel/internal'
+import { asciiJson, hashText } from '@nodosum/kernel/internal'
 import { invalid } from '../base/failure.ts'
-import type { EventDefinition } from './definitions.ts'
+import { anyPayload, type EventDefinition } from './definitions.ts'
 import type { MethodHandler } from './handler.ts'
-import type { JobMethod } from './method.ts'
+import type { JobMethod, MethodName } from './method.ts'
 
 /** A contract in the option `subscribers`: any result of `contract()`. */
 export interface SubscribingContract {
@@ -15,11 +15,26 @@ export function isContract(value: unknown): value is SubscribingContract {
   return typeof id === 'string' && typeof implement === 'function'
 }
 
-/** The jobs that subscribe to each event. Nothing is stored: the code of the emitting process decides. */
+/** What a client needs to build the job of a subscriber whose contract it lacks. */
+interface RecordedJob
+  extends Pick<JobMethod, 'application' | 'name' | 'job' | 'keepMs' | 'keepPayload'> {
+  readonly event: string
+  readonly hasResult: boolean
+}
+
+/** A server's list, as the store keeps it. */
+interface RecordedList {
+  readonly digest: string | null
+  readonly jobs: readonly RecordedJob[]
+}
+
+/** The jobs that subscribe to each event, in the code of this process. */
 export class Subscribers {
   /** Identifies the subscriptions, whatever their order and options. Null without the option `subscribers`. */
   readonly digest: string | null
   readonly #jobs = new Map<string, JobMethod[]>()
+  /** The last list of the servers, so that each `emit` need not parse it. */
+  #parsed: { readonly text: string; readonly list: RecordedList } | null = null
 
   constructor(contracts: readonly SubscribingContract[] | undefined) {
     for (const job of (contracts ?? []).flatMap(Object.values) as JobMethod[]) {
@@ -40,6 +55,37 @@ export class Subscribers {
     )
   }
 
+  /** Returns this list for `addedTo` in other processes. The text does not depend on the order of the contracts. */
+  format(): string {
+    const jobs = [...this.#jobs].flatMap(([event, methods]) =>
+      methods.map(({ application, name, job, keepMs, keepPayload, result }): RecordedJob => {
+        const hasResult = result !== undefined
+        return { event, application, name, job, keepMs, keepPayload, hasResult }
+      }),
+    )
+    jobs.sort((one, other) => (keyOf(one) < keyOf(other) ? -1 : 1))
+    return asciiJson(JSON.stringify({ digest: this.digest, jobs } satisfies RecordedList))
+  }
+
+  /**
+   * Returns the subscribers of an event that the servers have beyond `listed`, with the digest of their list. If they
+   * lack one of `listed`, it returns neither: they may have renamed that one, which would then get the event twice.
+   */
+  addedTo(
+    listed: readonly MethodName[],
+    event: EventDefinition,
+    text: string | null,
+  ): { readonly added: readonly JobMethod[]; readonly digest?: string | undefined } {
+    if (text === null) return { added: [] }
+    if (this.#parsed?.text !== text) this.#parsed = { text, list: JSON.parse(text) }
+    const { digest, jobs } = this.#parsed.list
+    const theirs = jobs.filter((job) => job.event === event.name)
+    const keys = new Set(listed.map(keyOf))
+    const added = theirs.filter((job) => !keys.has(keyOf(job)))
+    if (theirs.length - added.length < keys.size) return { added: [] }
+    return { added: added.map((job) => methodOf(job, event)), digest: digest ?? undefined }
+  }
+
   /** All processes share one list, so a subscriber that it lacks here would get no event. @throws `CONFIG_INVALID` */
   checkListed(application: string, methods: ReadonlyMap<string, MethodHandler>): void {
     for (const [name, method] of methods) {
@@ -57,5 +103,22 @@ export class Subscribers {
 
   #of(event: string): readonly JobMethod[] {
     return this.#jobs.get(event) ?? []
+  }
+}
+
+function keyOf({ application, name }: MethodName): string {
+  return `${application} ${name}`
+}
+
+/** Only the worker validates a result, so any schema stands for that of the contract. */
+function methodOf({ event: _, hasResult, ...job }: RecordedJob, on: EventDefinition): JobMethod {
+  const schemas = { payload: on.payload, result: hasResult ? anyPayload : undefined }
+  return {
+    ...job,
+    ...schemas,
+    kind: 'message',
+    guarantee: 'at-least-once',
+    progress: undefined,
+    on,
   }
 }

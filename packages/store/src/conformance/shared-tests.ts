@@ -166,6 +166,18 @@ export const sharedTests: readonly StoreConformanceTest[] = [
     expectEqual('listed and polled', seen, [['shop send'], ['shop send']])
   }),
 
+  sharedTest('keeps the last list of subscribers, or none at all', async (_store, shared) => {
+    const seen: (string | null)[] = []
+    for (const list of [null, '["a"]', '["b"]', null]) {
+      await shared.recordSubscribers(list)
+      await shared.refreshSubscribers()
+      seen.push(shared.knownSubscribers())
+    }
+    // The harness may not have opened the store as a server.
+    const kept = seen[1] === null ? [null, null, null] : ['["a"]', '["b"]', '["b"]']
+    expectEqual('known', seen, [null, ...kept])
+  }),
+
   sharedTest('fires each tick of a schedule once', async (store, shared) => {
     const key = 'shop send daily'
     const row = { key, timing: '1', value: '{}', tickMs: 500, revision: 'a' }

@@ -117,6 +117,10 @@ export function encryptedSharedJobs(shared: SharedJobs, cipher: Cipher): SharedJ
     steps: async (...query) => await openRecords(await shared.steps(...query), cipher),
     pauses: () => shared.pauses(),
     setPaused: (...change) => shared.setPaused(...change),
+    // A list holds only names and options from the code.
+    recordSubscribers: (list) => shared.recordSubscribers(list),
+    knownSubscribers: () => shared.knownSubscribers(),
+    refreshSubscribers: (transaction) => shared.refreshSubscribers(transaction),
     setSchedule: async (row, ...terms) => await shared.setSchedule(await sealed(row), ...terms),
     retimeSchedule: (...change) => shared.retimeSchedule(...change),
     pauseSchedule: (key) => shared.pauseSchedule(key),

@@ -21,6 +21,7 @@ export interface MemoryTables {
   /** By id and name. */
   readonly records: Map<string, JobRecord>
   readonly pauses: Set<string>
+  readonly facts: Map<'subscribers', string>
   readonly schedules: Map<string, ScheduleRow & { readonly dueMs: number }>
   /** The last run of each schedule, by its key. */
   readonly runs: Map<string, { readonly start: StoredRun; end?: Omit<RunEnd, 'key'> }>
@@ -200,6 +201,11 @@ export function memorySharedJobs(
     steps: async (id, limit) => finished(id).slice(-limit),
     pauses: async () => [...tables().pauses].sort(),
     setPaused: async (name, isPaused) => void tables().pauses[isPaused ? 'add' : 'delete'](name),
+    recordSubscribers: async (list) => {
+      if (list !== null) tables().facts.set('subscribers', list)
+    },
+    knownSubscribers: () => tables().facts.get('subscribers') ?? null,
+    refreshSubscribers: () => null,
     setSchedule: async (row, nowMs) => void setSchedule(row, nowMs),
     retimeSchedule: async (row, nowMs) => {
       const old = tables().schedules.get(row.key)

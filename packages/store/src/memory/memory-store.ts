@@ -56,6 +56,7 @@ function memoryDatabase(
     messages,
     records: new Map(),
     pauses: new Set(),
+    facts: new Map(),
     schedules: new Map(),
     runs: new Map(),
   }

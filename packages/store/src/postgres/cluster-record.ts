@@ -1,16 +1,27 @@
 /**
- * Servers record their cluster's name, whether it encrypts its jobs, and whether they have their own `discovery`. Each
- * process is compared with that record when it opens the store. It outlives the servers, which may be scaled to zero.
+ * Servers record their cluster's name, whether it encrypts its jobs, whether they have their own `discovery`, and their
+ * subscribers. Each process is compared with that record when it opens the store. It outlives the servers, which may be
+ * scaled to zero.
  */
 
 import { type DatabaseClient, NodosumError } from '@nodosum/kernel'
 import { listNames } from '@nodosum/kernel/internal'
 import type { PostgresConnection } from './postgres-connection.ts'
-import { readOnlyState, sqlStateOf } from './postgres-errors.ts'
+import { readOnlyState, rethrowIdempotent, sqlStateOf } from './postgres-errors.ts'
 
 const noPrivilegeState = '42501'
 /** That of the error which `clusterSql` raises. */
 const undefinedObjectState = '42704'
+/** An earlier statement has aborted the transaction. */
+const abortedState = '25P02'
+
+/** How long a client relies on its reading of the subscribers. */
+const subscribersFreshMs = 60_000
+
+interface Facts {
+  readonly hasOwnDiscovery?: boolean
+  readonly subscribers?: string
+}
 
 interface Scope {
   /** A quoted identifier. */
@@ -33,7 +44,9 @@ interface Reading {
   readonly isKnown: boolean
   readonly isEncrypted: boolean
   /** Null until migration 13 has added their column. */
-  readonly facts: { readonly hasOwnDiscovery?: boolean } | null
+  readonly facts: Facts | null
+  /** On the wall clock, because the monotonic one may stand still while a platform freezes the process. */
+  readonly atMs: number
 }
 
 async function read(
@@ -54,6 +67,7 @@ async function read(
     isKnown: own !== undefined,
     isEncrypted: own?.is_encrypted === true,
     facts: own?.facts ?? null,
+    atMs: Date.now(),
   }
 }
 
@@ -103,10 +117,12 @@ export class ClusterRecord {
   readonly #process: Process
   readonly #isServer: boolean
   /** By transaction, so that a burst of refused calls shares one reading. The pool's key is this object. */
-  readonly #rereads = new Map<object, Promise<void>>()
+  readonly #rereads = new Map<object, Promise<NodosumError | null>>()
   #reading: Reading
   /** A server turns encryption on only once. Otherwise no rolling deploy could turn it off. */
   #turnsEncryptionOn: boolean
+  /** The list that this server keeps in the record. */
+  #ownSubscribers: string | null = null
 
   private constructor(connection: PostgresConnection, process: Process, reading: Reading) {
     this.#connection = connection
@@ -182,6 +198,28 @@ export class ClusterRecord {
     await this.#write()
   }
 
+  /** Implements `SharedJobs.recordSubscribers`. */
+  async recordSubscribers(list: string | null): Promise<void> {
+    if (this.#process.role !== 'server') return
+    this.#ownSubscribers = list
+    if (list !== null) await this.refresh()
+  }
+
+  get subscribers(): string | null {
+    return this.#reading.facts?.subscribers ?? null
+  }
+
+  /** Implements `SharedJobs.refreshSubscribers`. */
+  refreshSubscribers(transaction?: DatabaseClient): Promise<void> | null {
+    if (Math.abs(Date.now() - this.#reading.atMs) < subscribersFreshMs) return null
+    return this.#reread(transaction).then((error) => {
+      if (error === null) return
+      if (transaction === undefined) rethrowIdempotent(error)
+      // Otherwise the caller's COMMIT would silently roll back.
+      if ((sqlStateOf(error) ?? abortedState) !== abortedState) throw error
+    })
+  }
+
   get #lacksKeys(): boolean {
     return this.#reading.isEncrypted && !this.#process.hasKeys
   }
@@ -194,14 +232,18 @@ export class ClusterRecord {
     })
   }
 
-  /** Never rejects. Only the pool can serve a wrapper that returns no rows. */
-  #reread(transaction?: DatabaseClient): Promise<void> {
+  /** Resolves with its error, if any. Only the pool can serve a wrapper that returns no rows, or an ended transaction. */
+  #reread(transaction?: DatabaseClient): Promise<NodosumError | null> {
     return this.#rereads.getOrInsertComputed(transaction ?? this, (key) =>
       read(this.#connection, this.#process, transaction)
         .then((reading) => {
           this.#reading = reading
+          return null
         })
-        .catch(() => void (transaction && this.#reread()))
+        .catch((error: NodosumError) => {
+          if (transaction !== undefined) void this.#reread()
+          return error
+        })
         .finally(() => this.#rereads.delete(key)),
     )
   }
@@ -209,7 +251,7 @@ export class ClusterRecord {
   /** A development server only adds a missing name, so that a laptop cannot change the record of production. */
   async #write(): Promise<void> {
     if (!this.#isServer) return
-    const { schema, cluster, hasKeys, hasOwnDiscovery } = this.#process
+    const { schema, cluster, hasKeys } = this.#process
     if (!this.#reading.isKnown || (this.#turnsEncryptionOn && !this.#reading.isEncrypted)) {
       // The servers of other clusters may have started before this table existed.
       await this.#connection.run(
@@ -221,13 +263,23 @@ export class ClusterRecord {
       this.#reading = await read(this.#connection, this.#process)
     }
     this.#turnsEncryptionOn = false
+    await this.#writeFacts()
+  }
+
+  async #writeFacts(): Promise<void> {
     const { facts } = this.#reading
-    if (facts === null || hasOwnDiscovery === undefined) return
-    if ((facts.hasOwnDiscovery ?? false) === hasOwnDiscovery) return
+    if (facts === null) return
+    const { schema, cluster, hasOwnDiscovery } = this.#process
+    const subscribers = this.#ownSubscribers
+    const changed: Facts = {
+      ...(hasOwnDiscovery === !facts.hasOwnDiscovery && { hasOwnDiscovery }),
+      ...(subscribers !== null && subscribers !== facts.subscribers && { subscribers }),
+    }
+    if (Object.keys(changed).length === 0) return
     await this.#connection.run(
-      `UPDATE ${schema}.known_clusters SET facts = facts || jsonb_build_object('hasOwnDiscovery', $2::text::boolean)
-      WHERE known_cluster = $1::text`,
-      [cluster, String(hasOwnDiscovery)],
+      `UPDATE ${schema}.known_clusters SET facts = facts || $2::text::jsonb WHERE known_cluster = $1::text`,
+      [cluster, JSON.stringify(changed)],
     )
+    this.#reading = { ...this.#reading, facts: { ...facts, ...changed } }
   }
 }

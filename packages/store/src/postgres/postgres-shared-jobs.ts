@@ -204,6 +204,18 @@ export class PostgresSharedJobs implements SharedJobs {
     await (isPaused ? this.#store.records.write(record, false) : this.#run('resume', [id, name]))
   }
 
+  recordSubscribers(list: string | null): Promise<void> {
+    return this.#store.record.recordSubscribers(list)
+  }
+
+  knownSubscribers(): string | null {
+    return this.#store.record.subscribers
+  }
+
+  refreshSubscribers(transaction?: DatabaseClient): Promise<void> | null {
+    return this.#store.record.refreshSubscribers(transaction)
+  }
+
   async setSchedule(
     ...[row, nowMs, transaction]: Parameters<SharedJobs['setSchedule']>
   ): Promise<void> {
