@@ -119,16 +119,23 @@ export class TickRunner {
   async #call(tick: Tick, job: JobContext, lockLost: AbortSignal): Promise<void> {
     const planned = { plannedAt: new Date(Math.abs(tick)), isManual: tick < 0 }
     await withLinkedSignal([job.signal, lockLost], (signal) =>
-      this.#dependencies.jobs.runHandler(job, planned, () =>
-        this.#handler.call(undefined, {
+      this.#dependencies.jobs.runHandler(job, planned, async () => {
+        let mayStopEarly = false
+        const result: unknown = await this.#handler.call(undefined, {
           ...planned,
           messageId: job.messageId,
           attempt: job.attempt,
-          signal,
+          get signal() {
+            mayStopEarly = true
+            return signal
+          },
           locals: job.locals,
           firstTime: (transaction) => job.firstTime(transaction),
-        }),
-      ),
+        })
+        // As for a job: a handler that can know of the abort may have returned without doing its work.
+        if (mayStopEarly && signal.aborted) throw signal.reason
+        return result
+      }),
     )
   }
 
