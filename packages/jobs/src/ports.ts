@@ -29,6 +29,8 @@ export interface Envelope {
   readonly features?: JobFeatures | undefined
   /** The outbox adds this when it requeues a job that has run. @internal */
   readonly runHistory?: RunHistory | undefined
+  /** The handler of an earlier job with the same own id has enqueued this one. @internal */
+  readonly isNextRun?: boolean | undefined
   /** Earliest delivery time, in milliseconds since the Unix epoch. */
   readonly notBeforeMs?: number | undefined
   /** The first and the longest backoff. Defaults: 100 ms, and `redeliveryMaxMs` from the options. */

@@ -33,6 +33,7 @@ import {
   interruptionOf,
   isMove,
 } from '../engine/ending.ts'
+import { Successors } from '../enqueue/successors.ts'
 import { type AbortCause, abortCauseError, timeoutMessage } from './abort-causes.ts'
 import { AttemptOutputs, type OutputDependencies } from './attempt-outputs.ts'
 import { DrainNotice } from './drain-notice.ts'
@@ -106,6 +107,7 @@ export class Attempt implements ArrivedJob {
   #notice: DrainNotice | null = null
   #outputs: AttemptOutputs | null = null
   #declared: JobMethod | null = null
+  #successors: Successors | null = null
   #stepsWaitUntilMs = Number.POSITIVE_INFINITY
   #areStepsOver = false
   /** The error with which a postponed run ends. */
@@ -258,6 +260,7 @@ export class Attempt implements ArrivedJob {
   #end(ending: Ending<unknown>): void {
     if (this.#state === 'ended') return
     this.#state = 'ended'
+    if (this.#successors !== null) this.#successors.isOver = true
     if (this.#ending === null) this.#ending = ending
     else if ('resolve' in this.#ending) this.#ending.resolve(ending)
     this.#freeSlot?.()
@@ -311,13 +314,18 @@ export class Attempt implements ArrivedJob {
     if (this.terms?.timeoutMs)
       this.#stepsWaitUntilMs =
         this.#dependencies.scheduler.nowMs() + timeoutShare * this.terms.timeoutMs
+    this.#successors ??= new Successors(this.application, this.method, this.terms?.features?.id)
     let value: unknown
     try {
-      value = handler()
+      value = this.#successors.track(handler)
     } catch (error) {
       value = Promise.reject(error as Error)
     }
-    const isDone = method.keepMs === 0 && this.#postponement === null && !isThenable(value)
+    const isDone =
+      method.keepMs === 0 &&
+      this.#postponement === null &&
+      !isThenable(value) &&
+      !this.#notice?.mayLeaveWork
     return isDone ? undefined : this.#finish(method, value)
   }
 
@@ -383,6 +391,7 @@ export class Attempt implements ArrivedJob {
       if (this.#postponement !== null) throw this.#postponement
       // Those who await the job must not get a partial result.
       if (this.#isCutShort) throw this.#returnedError()
+      if (this.#notice?.mayLeaveWork) throw this.#postponed('drain')
       // A later abort finds the work done.
       this.#mayStopEarly = false
       if (method.keepMs > 0) await this.#outputsOf(method).keepResult(value)
@@ -467,7 +476,7 @@ export class Attempt implements ArrivedJob {
   }
 
   get #drainNotice(): DrainNotice {
-    this.#notice ??= new DrainNotice()
+    this.#notice ??= new DrainNotice(() => this.#successors?.count ?? 0)
     return this.#notice
   }
 

@@ -1,3 +1,4 @@
+import { getEventListeners } from 'node:events'
 import { isError } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node/internal'
 import { isMove } from '../engine/ending.ts'
@@ -14,20 +15,40 @@ export class DrainNotice {
   /** `isLastAttempt` has therefore promised another run. */
   #owesRun = false
   #controller: AbortController | null = null
+  #isGiven = false
+  readonly #countSuccessors: () => number
+  /** Their count when the handler first learnt of the abort. */
+  #successorsWhenSeen: number | null = null
+
+  /** @param countSuccessors how many jobs of its own method the handler has enqueued so far */
+  constructor(countSuccessors: () => number) {
+    this.#countSuccessors = countSuccessors
+  }
 
   get signal(): AbortSignal {
-    this.#controller ??= watchedController(() => {
-      this.isInterrupted = true
-    })
+    this.#controller ??= watchedController(
+      () => this.#seen(),
+      () => {
+        this.isInterrupted = true
+      },
+    )
     return this.#controller.signal
   }
 
   /** Whether the handler has taken the signal, and it has not aborted yet. */
   get isAwaited(): boolean {
-    return this.#controller?.signal.aborted === false
+    return this.#controller !== null && !this.#isGiven
+  }
+
+  /** Whether a handler that returns now may have left work undone: it has seen the abort, and not enqueued its rest. */
+  get mayLeaveWork(): boolean {
+    return this.#successorsWhenSeen === this.#countSuccessors()
   }
 
   give(reason: Error): void {
+    this.#isGiven = true
+    // A listener learns of the abort without reading the signal.
+    if (getEventListeners(this.signal, 'abort').length > 0) this.#seen()
     inRootContext(() => this.#controller?.abort(reason))
   }
 
@@ -48,8 +69,8 @@ export class DrainNotice {
     return this.#isGiven && isAbort(error)
   }
 
-  get #isGiven(): boolean {
-    return this.#controller?.signal.aborted === true
+  #seen(): void {
+    this.#successorsWhenSeen ??= this.#countSuccessors()
   }
 }
 
@@ -59,10 +80,18 @@ function isAbort(error: unknown, depth = 0): boolean {
   return isMove(error) || /Abort|Cancel/.test(error.name) || isAbort(error.cause, depth + 1)
 }
 
-/** Calls `onThrow` when the signal's reason is thrown, or is read by an API that rejects with it. */
-function watchedController(onThrow: () => void): AbortController {
+/**
+ * @param onSeen is called when anything finds that the signal has aborted
+ * @param onThrow is called when its reason is thrown, or is read by an API that rejects with it
+ */
+function watchedController(onSeen: () => void, onThrow: () => void): AbortController {
   const controller = new AbortController()
   const { signal } = controller
+  const aborted = (): boolean => {
+    const isAborted: boolean = Reflect.get(AbortSignal.prototype, 'aborted', signal)
+    if (isAborted) onSeen()
+    return isAborted
+  }
   const reason = (): unknown => {
     if (signal.aborted) onThrow()
     return Reflect.get(AbortSignal.prototype, 'reason', signal)
@@ -71,6 +100,7 @@ function watchedController(onThrow: () => void): AbortController {
     if (signal.aborted) throw reason()
   }
   Object.defineProperties(signal, {
+    aborted: { get: aborted },
     reason: { get: reason },
     throwIfAborted: { value: throwIfAborted },
   })

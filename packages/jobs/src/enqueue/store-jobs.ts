@@ -13,6 +13,7 @@ import { groupLimitOf } from '../records/group-limit.ts'
 import { messageIdWith, uniqueKeyIn, uniqueKeyOf } from '../records/job-ids.ts'
 import { recordGraceMs } from '../records/job-status.ts'
 import { requireShared, requireTransactions } from '../store/require-shared.ts'
+import { Successors } from './successors.ts'
 
 /** A job whose payload is encoded. */
 export interface NewJob<Call extends Envelope = Envelope> {
@@ -104,6 +105,11 @@ export async function storeJobs<Call extends Envelope>(
     throw error
   }
   const status = unique?.status ?? 'added'
+  if (status !== 'kept')
+    for (const { application, call } of jobs) {
+      const successors = Successors.ofCaller(application, call)
+      if (successors !== null) successors.count += 1
+    }
   return rows.map(({ id }, index) => {
     expected?.[index]?.stored(positions[index] ?? 0, status)
     const messageId = unique?.id ?? id
@@ -129,6 +135,7 @@ function rowOf<Call extends Envelope>(
     id = messageIdWith(key, id)
     // Keeps two runs of one own id apart.
     call = { ...call, orderingKey: call.orderingKey ?? key }
+    if (Successors.ofCaller(application, call)?.isNextRun(call)) call = { ...call, isNextRun: true }
   }
   const { priority = 0, orderingKey, notBeforeMs = 0 } = call
   const dueMs = notBeforeMs > nowMs ? notBeforeMs : 0
