@@ -170,3 +170,16 @@ it('reports the first invalid job with its field, until no such job is left', as
   }
   expect(problems('reduced-1')).toEqual([])
 })
+
+it('only the jobs of its ordering key wait behind a job without a method', async () => {
+  const { cluster, web, runs } = await setUp(postgresStores(server), ['web', 'reduced-1'])
+  const missing = await cluster.run(web.send(full.digest, valid, { orderingKey: 'ada' }))
+  await cluster.run(web.send(full.welcome, valid, { orderingKey: 'ada' }))
+  await cluster.run(web.send(full.welcome, valid, { orderingKey: 'bob' }))
+  await cluster.run(web.send(full.welcome, valid))
+  await cluster.until('the others have run', () => runs.length === 2)
+  await cluster.advance(300)
+  expect(runs).toHaveLength(2)
+  while (!(await cluster.run(web.jobs.cancel(String(missing))))) await cluster.advance(50)
+  await cluster.until('the key continues', () => runs.length === 3)
+})

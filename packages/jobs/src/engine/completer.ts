@@ -131,8 +131,25 @@ export class Completer<Call extends Envelope> {
       random,
     )
     if (!needsOtherNode) state.activity.failed(message, call, failure)
-    if (next.kind === 'dead')
-      return await this.deadLetter(message, { ...next, ...this.#newEnvelope(message, call) }, call)
+    const die = (): Promise<void> => {
+      const death = { diedMs: failure.atMs, reason: failure.code, failures: next.failures }
+      return this.deadLetter(
+        message,
+        { kind: 'dead', ...death, ...this.#newEnvelope(message, call) },
+        call,
+      )
+    }
+    if (next.kind === 'dead') return await die()
+    // A job that a crash or a deploy has interrupted keeps its place. It may be half done, so it also
+    // finishes before its replacement.
+    const goesBehind = next.attempts === message.attempts && !failure.isCrash
+    const mayGiveWay = goesBehind && call.features?.id !== undefined
+    // The next run of a chain does other work than this one, which must not vanish. The store deletes a job that
+    // gives way, so this one becomes a dead letter now if that run would overtake its retry, and otherwise gets the retry.
+    const nextRunMs = mayGiveWay ? await this.#nextRunMs(message) : null
+    if (nextRunMs !== null && nextRunMs <= Math.max(next.dueMs, this.#dependencies.nowMs()))
+      return await die()
+    const givesWay = mayGiveWay && nextRunMs === null
     const retry = { to: 'queued', attempts: next.attempts, failures: next.failures } as const
     if (needsOtherNode && this.offers.offer(message.id, next.attempts, failure.atMs)) {
       poller.claimer(message.application).pause(offerPauseMs)
@@ -146,10 +163,6 @@ export class Completer<Call extends Envelope> {
     if (failure.mayHaveRun) state.jobs.retried(message.application, next.attempts)
     else if (!isSetAside) poller.claimer(message.application).pause(pausePerFailureMs)
     const dueMs = isSetAside ? 0 : next.dueMs
-    // A job that a crash or a deploy has interrupted keeps its place. It may be half done, so it also
-    // finishes before its replacement.
-    const goesBehind = next.attempts === message.attempts && !failure.isCrash
-    const givesWay = goesBehind && call.features?.id !== undefined
     const terms = { ...(goesBehind && { goesBehind }), ...(givesWay && { givesWay }) }
     if ((await this.#requeue(message, call, { ...retry, dueMs, ...terms })) && givesWay)
       await this.#giveWay(message, call, next.attempts)
@@ -207,15 +220,26 @@ export class Completer<Call extends Envelope> {
   }
 
   /** Whether a job's replacement is due. A job with a finished step may be half done, so it stays. */
-  async #mustGiveWay({ id, position }: StoredMessage): Promise<boolean> {
+  async #mustGiveWay(message: StoredMessage): Promise<boolean> {
+    const { store, state } = this.#dependencies
+    const replacement = await this.#replacementOf(message)
+    if (replacement === null || replacement.state === 'delayed') return false
+    return await state.persist(async () => (await store.shared?.steps(message.id, 1))?.length === 0)
+  }
+
+  /** Returns when a job's replacement is due, if the job has enqueued it itself. */
+  async #nextRunMs(message: StoredMessage): Promise<number | null> {
+    const replacement = await this.#replacementOf(message)
+    if (replacement === null || this.callOf(replacement)?.isNextRun !== true) return null
+    return replacement.state === 'delayed' ? replacement.runAtMs : 0
+  }
+
+  async #replacementOf({ id, position }: StoredMessage): Promise<StoredJob | null> {
     const { store, state, nowMs } = this.#dependencies
     const [{ shared }, key] = [store, uniqueKeyIn(id)]
-    if (key === null || shared === null) return false
-    return await state.persist(async () => {
-      const newest = (await shared.find(key, nowMs())).at(-1)
-      const isDue = newest !== undefined && newest.position > position && newest.state !== 'delayed'
-      return isDue && (await shared.steps(id, 1)).length === 0
-    })
+    if (key === null || shared === null) return null
+    const newest = (await state.persist(() => shared.find(key, nowMs()))).at(-1)
+    return newest !== undefined && newest.position > position ? newest : null
   }
 
   /** Records the outcome of a stored schedule's job. Call it before the job leaves its queue. */
