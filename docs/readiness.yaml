@@ -277,6 +277,7 @@ requirements:
       - tests/jobs/schedule-runs.test.ts
       - tests/jobs/own-ids-and-steps.test.ts
       - tests/jobs/step-outcomes.test.ts
+      - tests/jobs/step-branches.test.ts
       - tests/jobs/queue-control.test.ts
       - tests/jobs/job-client.test.ts
       - tests/jobs/schedules.test.ts

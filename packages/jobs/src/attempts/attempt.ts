@@ -394,11 +394,13 @@ export class Attempt implements ArrivedJob {
       if (this.#notice?.mayLeaveWork) throw this.#postponed('drain')
       // A later abort finds the work done.
       this.#mayStopEarly = false
+      if (this.#steps?.mayHaveDeparted) await this.#steps.handlerReturned()
       if (method.keepMs > 0) await this.#outputsOf(method).keepResult(value)
     } catch (error) {
       const mustMove = !this.#isFinal && this.#notice?.requiresMove(error)
       let reason = this.#postponement ?? (mustMove ? this.#postponed('drain') : error)
-      if (reason === error && !this.isAborted && interruptionOf(error) === undefined) {
+      if (this.#steps?.departure) reason = this.#steps.departure
+      else if (reason === error && !this.isAborted && interruptionOf(error) === undefined) {
         const verdict = await this.#steps?.handlerThrew(error)
         if (verdict instanceof Error) reason = verdict
         // A copy is no new failure, so it uses no attempt.

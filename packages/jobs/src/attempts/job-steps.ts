@@ -11,7 +11,7 @@ import {
   type SharedJobs,
 } from '@nodosum/kernel'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
-import { hashText, keepMarks, quoting, sleep } from '@nodosum/kernel/internal'
+import { hashText, keepMarks, quoting, sleep, within } from '@nodosum/kernel/internal'
 import { checkCallOptions, checkFunction, described } from '@nodosum/kernel/options/internal'
 import { PermanentError } from '@nodosum/messaging'
 import {
@@ -25,6 +25,7 @@ import { decodeValue, encodeValue, unstorable } from '../records/job-values.ts'
 import { decodeErrors, describeError, encodeErrors, restoreError } from '../records/step-error.ts'
 import { undoneRecord } from '../records/undone-job.ts'
 import { requireShared } from '../store/require-shared.ts'
+import { departureError, EarlierPath } from './earlier-path.ts'
 import { StepFailures } from './step-failures.ts'
 
 const call = 'context.step(name, run, options)'
@@ -32,6 +33,10 @@ const resultOf = 'the result of step '
 const stepPrefix = 'step '
 const retryDelayMs = 500
 const stepsMax = 10_000
+/** How long a handler's other branches may do without a step, while a new step waits for them to reach the run's goal. */
+const branchWaitMs = 5_000
+/** Ends the record of a step that was released, because the record of its failure is not read once it has finished. */
+const retriedMark = 'retried'
 
 interface StepOptions {
   readonly transaction?: DatabaseClient | undefined
@@ -42,6 +47,8 @@ interface Place {
   /** The failed steps that it has gone on from. */
   readonly failures: readonly string[]
   readonly mayUndo: boolean
+  /** The number of the call in this run. */
+  readonly call: number
 }
 
 interface JobStepsDependencies {
@@ -65,6 +72,8 @@ export class JobSteps {
   finishedHash: number | undefined
   /** When the handler has last read `isLastAttempt` as true, relative to its first step. */
   learntOfEnd: 'never' | 'before' | 'after' = 'never'
+  /** Set once this run has left the path of the earlier ones. The job ends with it, whatever the handler does. */
+  departure: PermanentError | null = null
   readonly #id: string
   readonly #dependencies: JobStepsDependencies
   /** Marks this attempt's records. It may run a step again after a rollback, but not after a commit. */
@@ -72,7 +81,10 @@ export class JobSteps {
   readonly #running = new Map<string, Promise<string>>()
   readonly #replayed = new Set<string>()
   readonly #interrupts = new Set<(reason: unknown) => void>()
-  readonly #called = new Set<string>()
+  readonly #path = new EarlierPath()
+  #pathRead: Promise<void> | null = null
+  /** Wakes each step that waits for the run to reach its goal. */
+  readonly #held = new Set<() => void>()
   /** Null until a step turns out to have finished in an earlier run, so that a first run reads no page. */
   #finished: FinishedSteps | null = null
   #calls = 0
@@ -108,6 +120,7 @@ export class JobSteps {
   /** Rejects the calls of the running steps. Their work goes on, and its result is still stored. */
   interrupt(reason: unknown): void {
     for (const interrupt of this.#interrupts) interrupt(reason)
+    this.#wakeHeld()
   }
 
   async #run(name: string, run: () => unknown, options: StepOptions | undefined): Promise<unknown> {
@@ -120,12 +133,13 @@ export class JobSteps {
       throw new PermanentError(
         `a job may have ${stepsMax} steps: do more work in each, or split the job`,
       )
-    this.#called.add(name)
     const place = {
+      call: this.#path.called(name),
       failures: this.failures.before(name),
       mayUndo:
         this.learntOfEnd === 'after' || (this.learntOfEnd === 'before' && this.failures.hasAny),
     }
+    this.#wakeHeld()
     const running = withBoundTransaction(
       this.#dependencies.store?.transactions ?? null,
       options,
@@ -139,6 +153,8 @@ export class JobSteps {
       return decodeValue(this.#dependencies.codec, value)
     } finally {
       this.#running.delete(name)
+      this.#path.ended(name)
+      this.#wakeHeld()
       if (this.#startsStuckWatch) {
         this.#isJustBack = true
         this.#dependencies.scheduler.immediate(() => {
@@ -155,6 +171,7 @@ export class JobSteps {
   /** Refuses further steps, which the next attempt would run at the same time. */
   close(): void {
     this.#isClosed = true
+    this.#wakeHeld()
   }
 
   /** Resolves when the running steps have ended. */
@@ -165,6 +182,18 @@ export class JobSteps {
   /** The failed step to which every later run would also come back, because this one has neither run nor looked up anything. */
   get stuckAt(): string | null {
     return this.#isJustBack && !this.#hasWorked ? this.failures.replayed : null
+  }
+
+  /** Whether `handlerReturned` has anything to check. */
+  get mayHaveDeparted(): boolean {
+    return this.departure !== null || this.#path.hasGoal
+  }
+
+  /** @throws `PermanentError` if the run has left the path of the earlier ones */
+  async handlerReturned(): Promise<void> {
+    if (this.departure === null) await this.#settle()
+    this.departure ??= this.#path.departure
+    if (this.departure !== null) throw this.departure
   }
 
   /**
@@ -179,30 +208,75 @@ export class JobSteps {
       await this.#markUndone(undefined).catch(() => undefined)
     const standing = failed.find(({ isCopy, step }) => isCopy && step.stands)?.step
     const skipped = standing && (await this.#unreached())
-    if (standing && skipped !== undefined) {
-      const failure = quoting('the step ', described(standing.name), ' failed in an earlier run')
-      const next = quoting('which went on to the step ', described(skipped))
-      const remedy = "test the error's name or code, not its class"
-      const message = `${failure}, ${next}. This run has thrown a copy of that error instead: ${remedy}`
-      return keepMarks(new PermanentError(message, { cause: error }))
-    }
+    if (standing && skipped !== undefined)
+      return departureError(standing.name, skipped, 'has thrown it instead', { cause: error })
     this.failures.release(failed)
     return failed.some(({ isCopy }) => isCopy) ? 'copy' : 'failure'
   }
 
   /** Returns a step that an earlier run has begun, and that this one has not called. */
   async #unreached(): Promise<string | undefined> {
+    await this.#settle()
+    return (await this.#begun(undefined)).find((name) => !this.#path.hasCalled(name))
+  }
+
+  /** Waits for the handler's other branches, which are still on their way. */
+  async #settle(): Promise<void> {
     const { scheduler } = this.#dependencies
-    // The handler's other branches are still on their way.
     do {
       await this.idle()
       await new Promise<void>((resolve) => scheduler.immediate(resolve))
     } while (this.#running.size > 0)
-    const begun = await this.#persist(() => this.#shared.begunSteps(this.#id), undefined)
-    const called = new Set(Array.from(this.#called, (name) => name.toWellFormed()))
-    return begun
-      .map((record) => decodeURIComponent(record.slice(stepPrefix.length)))
-      .find((name) => !called.has(name))
+  }
+
+  async #begun(transaction: DatabaseClient | undefined): Promise<string[]> {
+    const read = (): Promise<readonly string[]> => this.#shared.begunSteps(this.#id, transaction)
+    const records = await this.#persist(read, transaction)
+    return records.map((record) => decodeURIComponent(record.slice(stepPrefix.length)))
+  }
+
+  async #loadPath(transaction: DatabaseClient | undefined): Promise<void> {
+    const load = async (): Promise<void> => this.#path.load(await this.#begun(transaction))
+    // A transaction may hold the pool's last connection, so it cannot wait for another step's read.
+    if (transaction !== undefined) return await load()
+    this.#pathRead ??= load().finally(() => {
+      this.#pathRead = null
+    })
+    await this.#pathRead
+  }
+
+  /**
+   * Holds a new step until the run has reached its goal. Nothing tells whether the handler has another branch that will
+   * get there, so only time can. The step is not begun meanwhile, or a replay would take it for the earlier path.
+   */
+  async #awaitGoal(name: string): Promise<void> {
+    const { scheduler, checkpoint } = this.#dependencies
+    let isQuiet = false
+    while (this.departure === null && this.#path.holds(name)) {
+      if (this.#isClosed) throw refused(name, 'its attempt has failed')
+      checkpoint()
+      if (isQuiet) {
+        this.departure = this.#path.departure
+        break
+      }
+      const { promise, resolve } = Promise.withResolvers<void>()
+      this.#held.add(resolve)
+      await within(scheduler, branchWaitMs, promise)
+      isQuiet = this.#held.has(resolve) && this.#held.size === this.#running.size
+      this.#held.delete(resolve)
+    }
+    if (this.departure !== null) throw this.departure
+  }
+
+  #wakeHeld(): void {
+    if (this.#held.size === 0) return
+    for (const wake of this.#held) wake()
+    this.#held.clear()
+  }
+
+  #retried(name: string): void {
+    this.#path.retried(name)
+    this.#wakeHeld()
   }
 
   async #markUndone(transaction: DatabaseClient | undefined): Promise<void> {
@@ -235,6 +309,7 @@ export class JobSteps {
     const { codec, signal, checkpoint, isInterruption } = this.#dependencies
     const shared = this.#shared
     const step = this.#recordOf(name)
+    if (this.departure !== null || this.#path.holds(name)) await this.#awaitGoal(name)
     // A transaction locks its step, so no other attempt can run it meanwhile.
     const isLate = this.#isClosed && transaction === undefined
     // Only the store can refuse the steps of a job that has ended. And `stuckAt` must start from the store's answer:
@@ -250,7 +325,7 @@ export class JobSteps {
         name,
         "the job was stopped, is dead, has finished elsewhere, or is not in this node's store",
       )
-    const [stored, mark] = known.value.split(' ')
+    const [stored, mark, suffix] = known.value.split(' ')
     if (mark === this.#mark) throw repeated(name)
     if (stored && transaction === undefined) {
       this.#replayed.add(name)
@@ -258,11 +333,22 @@ export class JobSteps {
         this.#persist(() => shared.finishedSteps(this.#id, offset), undefined),
       )
     }
+    if (suffix === retriedMark) this.#retried(name)
     if (stored) return storedResult(known.value)
+    // A rollback must not erase which branch followed a failure. No step can wait for this write, because its transaction locks the record.
+    if (transaction !== undefined && place.failures.length > 0)
+      shared.beginStep(step).catch(() => undefined)
     if (isLate) throw refused(name, 'its attempt has failed')
     checkpoint()
     if (known.failed) this.failures.inherit(name, known.failed)
+    const inexact = this.failures.inexact(name)
+    if (inexact !== null) {
+      if (!this.#path.isLoaded) await this.#loadPath(transaction)
+      this.#path.copied(name, place.call, inexact.stands)
+    }
     this.failures.replay(name)
+    const wasReleased = this.failures.wasReleased(name)
+    if (wasReleased) this.#retried(name)
     if (place.failures.length > 0)
       await this.failures.stand(
         place.failures,
@@ -283,6 +369,7 @@ export class JobSteps {
     let failure: Error | undefined
     try {
       value = `${encodeValue(codec, result, resultOf + name)} ${this.#mark}`
+      if (wasReleased) value += ` ${retriedMark}`
     } catch (cause) {
       // The name is marked only now, so that successful steps do not fill the table of marks.
       quoting(resultOf, name)

@@ -9,6 +9,7 @@ import {
 
 const causesMax = 8
 const standsMark = 'stands'
+const releasedMark = 'released'
 
 type Write = (name: string, value: string) => Promise<void>
 
@@ -20,6 +21,8 @@ interface FailedStep {
   thrown: number
   /** Whether another step has started after the failure. */
   stands: boolean
+  /** Whether a failure of it has stood, until the handler threw it. The steps in between were a reaction to it. */
+  wasReleased: boolean
   /** The record in the store, or null if that is unknown. */
   stored: string | null
   /** The end of its latest write. It never rejects. */
@@ -66,10 +69,22 @@ export class StepFailures {
     const [attempt, text = '', mark] = record.split(' ')
     const step = this.#stepOf(name)
     step.stands = mark === standsMark
+    step.wasReleased = mark === releasedMark
     step.stored = record
     if (step.stands || Number(attempt) === this.#attempt) step.errors = decodeErrors(text)
     // The attempt's number recurs after a postponement or the retry of a dead letter.
     if (!step.stands) void this.#sync(step)
+  }
+
+  wasReleased(name: string): boolean {
+    return this.#steps.get(name)?.wasReleased === true
+  }
+
+  /** Returns the failure that `replay` will throw for this call, if its copy differs from the error. */
+  inexact(name: string): Thrown['step'] | null {
+    const step = this.#steps.get(name)
+    const error = step?.errors[step.thrown]
+    return step && error && !error.isExact ? step : null
   }
 
   /** Throws if this call of the step has already failed in an earlier run. */
@@ -141,6 +156,7 @@ export class StepFailures {
   release(failures: readonly Thrown[]): void {
     for (const { step } of failures) {
       const released = this.#stepOf(step.name)
+      released.wasReleased ||= released.stands
       Object.assign(released, { errors: [], thrown: 0, stands: false })
       this.#open.delete(released)
     }
@@ -158,16 +174,19 @@ export class StepFailures {
       errors: [],
       thrown: 0,
       stands: false,
+      wasReleased: false,
       stored: '',
       written: Promise.resolve(),
       standing: null,
     }))
   }
 
-  #recordOf({ errors, stands }: FailedStep): string {
-    if (errors.length === 0 || !(stands || this.#isMoving)) return ''
+  #recordOf({ errors, stands, wasReleased }: FailedStep): string {
+    if (errors.length === 0 || !(stands || this.#isMoving))
+      return wasReleased ? `0 ${encodeErrors([])} ${releasedMark}` : ''
     const record = `${this.#attempt} ${encodeErrors(errors)}`
-    return stands ? `${record} ${standsMark}` : record
+    if (stands) return `${record} ${standsMark}`
+    return wasReleased ? `${record} ${releasedMark}` : record
   }
 
   /** A step with a transaction must not await this. */

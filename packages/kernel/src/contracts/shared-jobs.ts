@@ -157,8 +157,8 @@ export interface SharedJobs {
     id: string,
     offset: number,
   ): Promise<{ readonly steps: readonly JobRecord[]; readonly next: number | null }>
-  /** Lists the record names of all steps that a job has begun. */
-  begunSteps(id: string): Promise<readonly string[]>
+  /** Lists the record names of all steps that a job has begun, in the order in which it has begun them. */
+  begunSteps(id: string, transaction?: DatabaseClient): Promise<readonly string[]>
   /** Reads the last finished steps of a job, oldest first. */
   steps(id: string, limit: number): Promise<readonly JobRecord[]>
   /** Lists the paused queues: an application, or an application and a method with a space between them. */

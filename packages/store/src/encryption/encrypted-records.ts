@@ -113,7 +113,7 @@ export function encryptedSharedJobs(shared: SharedJobs, cipher: Cipher): SharedJ
       const { steps, next } = await shared.finishedSteps(...page)
       return { steps: await openReadable(steps, cipher), next }
     },
-    begunSteps: (id) => shared.begunSteps(id),
+    begunSteps: (...query) => shared.begunSteps(...query),
     steps: async (...query) => await openRecords(await shared.steps(...query), cipher),
     pauses: () => shared.pauses(),
     setPaused: (...change) => shared.setPaused(...change),

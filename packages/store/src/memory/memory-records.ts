@@ -189,11 +189,7 @@ export function memorySharedJobs(
     },
     finishStep: async (step) => {
       const [{ records }, key] = [tables(), `${step.id} ${step.name}`]
-      if (stored(step.id, step.name) === '') {
-        // Steps are listed in the order in which they have finished.
-        records.delete(key)
-        records.set(key, step)
-      }
+      if (stored(step.id, step.name) === '') records.set(key, step)
       return stored(step.id, step.name)
     },
     begunSteps: async (id) => begun(id).map(({ name }) => name),

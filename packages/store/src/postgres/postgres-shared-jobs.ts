@@ -185,8 +185,8 @@ export class PostgresSharedJobs implements SharedJobs {
     return this.#store.records.fill(step, transaction)
   }
 
-  async begunSteps(id: string): Promise<string[]> {
-    return (await this.#run('begunSteps', [id])).map(({ name }) => name as string)
+  async begunSteps(id: string, transaction?: DatabaseClient): Promise<string[]> {
+    return (await this.#run('begunSteps', [id], transaction)).map(({ name }) => name as string)
   }
 
   async steps(id: string, limit: number): Promise<JobRecord[]> {
