@@ -103,7 +103,7 @@ function libraryCalls(node: Node, ids: readonly string[]): (() => Promise<unknow
       () => jobs.cancel(id),
       () => jobs.stop(id),
     ]),
-    () => deadLetters.replay(),
+    () => deadLetters.replay({}),
     () => deadLetters.purge({}),
     async () => node.removeMember('billing-1'),
     async () =>

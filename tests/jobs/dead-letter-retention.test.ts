@@ -68,7 +68,7 @@ it('a job that dies again is kept from its last death', async () => {
   await cluster.run(node.enqueue(hooks.minutes, ''))
   await died(1)
   await cluster.advance(400_000)
-  await cluster.run(node.deadLetters.replay())
+  await cluster.run(node.deadLetters.replay({}))
   await died(2)
   await cluster.advance(400_000)
   expect(await kept()).toEqual(['minutes'])

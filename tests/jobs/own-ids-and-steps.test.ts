@@ -210,7 +210,7 @@ it('a dead letter never runs after its id was enqueued again, but a job whose re
   retry.end.resolve()
   // With no job left, the id shows its newest one.
   await reaches(id, 'cancelled')
-  expect([await run(web.jobs.retryAll(reports)), await run(web.deadLetters.replay())]).toEqual([
+  expect([await run(web.jobs.retryAll(reports)), await run(web.deadLetters.replay({}))]).toEqual([
     0, 0,
   ])
   expect(runs).toHaveLength(3)

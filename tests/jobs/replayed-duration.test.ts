@@ -35,7 +35,7 @@ it.each(['replay', 'retryAll', 'refreshOptions'])(
       .poll(read, patience)
       .toMatchObject({ state: 'dead', firstStartedMs: expect.any(Number) })
     await (way === 'replay'
-      ? node.deadLetters.replay()
+      ? node.deadLetters.replay({})
       : node.jobs.retryAll(mail, { state: 'dead', refreshOptions: way === 'refreshOptions' }))
     await expect.poll(read, patience).toMatchObject({ state: 'completed' })
     expect((await read())?.firstStartedMs).toBeUndefined()

@@ -69,7 +69,7 @@ it('lists, counts and purges the dead letters of two databases, each once', asyn
   const { letters } = await api<LetterPage>('dead-letters')
   const beforeMs = Math.max(...letters.map(({ diedMs }) => diedMs)) + 1
   expect(await api('dead-letters/replay', { dryRun: true, beforeMs })).toMatchObject(all)
-  expect(await api('dead-letters/purge', {})).toMatchObject(all)
+  expect(await api('dead-letters/purge', { all: true })).toMatchObject(all)
   expect(await list()).toEqual({ ids: [], silent: [] })
 })
 
@@ -90,7 +90,7 @@ it('reads a database through another node, and names one that no node can read',
     jobs: [{}, {}],
     missing: [{ node: expect.stringMatching(/^billing/) }],
   })
-  const { count, silent } = await api<LetterCount>('dead-letters/purge', {})
+  const { count, silent } = await api<LetterCount>('dead-letters/purge', { all: true })
   expect([count, Object.keys(silent).sort()]).toEqual([2, ['billing-1', 'billing-2']])
 })
 

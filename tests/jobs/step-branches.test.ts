@@ -76,11 +76,11 @@ describe.each<[string, Setup]>([
     if (how === 'a drain') await run(cluster.node((await started(1)).node).drain())
     await reaches(id, 'dead')
     expect(await lastError()).toMatch(/charge.*(invoice|ship).*another branch.*name or code/)
-    await run(web.deadLetters.replay())
+    await run(web.deadLetters.replay({}))
     await reaches(id, 'dead')
     expect([done, runs.length]).toEqual([['invoice'], 3])
     isDeclined = (error) => error.response.status === 402
-    await run(web.deadLetters.replay())
+    await run(web.deadLetters.replay({}))
     await reaches(id, 'completed')
     expect(done).toEqual(['invoice', 'ship'])
   })

@@ -332,7 +332,7 @@ describe.each<[string, Setup]>([
     const messageId = (await run(web.jobs.get(reports.export, id)))?.messageId
     expect(await run(web.jobs.retryAll(reports))).toBe(refunds ? 0 : 1)
     if (refunds) {
-      expect(await run(web.deadLetters.replay())).toBe(0)
+      expect(await run(web.deadLetters.replay({}))).toBe(0)
       await expect(run(web.deadLetters.replay({ messageId }))).rejects.toThrow('isLastAttempt')
       await expect(web.deadLetters.replay({ force: true })).rejects.toThrow('pass its messageId')
       expect(await run(web.deadLetters.replay({ messageId, force: true }))).toBe(1)

@@ -102,7 +102,11 @@ it('denies control operations on the affected node and on the caller, and audits
     () => node.changeVoters([node.id]),
   ]
   const admin = adminHandler(web)
-  const post = { method: 'POST', body: '{}', headers: { 'content-type': 'application/json' } }
+  const post = {
+    method: 'POST',
+    body: '{"all":true}',
+    headers: { 'content-type': 'application/json' },
+  }
   const purge = () => admin(new Request('http://localhost/api/v1/dead-letters/purge', post))
 
   for (const run of operations(web)) await expectDenial(run(), '(voter|ops)')
@@ -112,7 +116,7 @@ it('denies control operations on the affected node and on the caller, and audits
   await web.reconfigure({ access })
   for (const run of operations(web)) await expectDenial(run(), 'web')
   await expectDenial(web.deadLetters.purge({}), 'web')
-  await expectDenial(web.deadLetters.replay(), 'web')
+  await expectDenial(web.deadLetters.replay({}), 'web')
   expect((await purge()).status).toBe(403)
   expect(await web.jobs.get(job)).toMatchObject({ state: 'delayed' })
 

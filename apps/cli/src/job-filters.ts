@@ -15,6 +15,20 @@ export interface SelectionFlags {
   readonly until?: number
 }
 
+/** An unset shell variable must not select everything, or turn a path into that of another route. */
+export function rejectEmptyFilters(group: Command): void {
+  group.hook('preAction', (_, command) => {
+    const argument = command.registeredArguments.find((_, index) => command.args[index] === '')
+    // The connection options have a heading of their own, and select no jobs.
+    const option = command.options.find(
+      (one) => !one.helpGroupHeading && command.getOptionValue(one.attributeName()) === '',
+    )
+    const name = argument ? `The argument <${argument.name()}>` : option?.long
+    if (name !== undefined)
+      throw new Failure('usage', `${name} is empty; check that your variable is set`)
+  })
+}
+
 export function groupOption(): Option {
   return new Option('--group <name>', 'only jobs of this group, such as a tenant').argParser(
     parseName,
@@ -59,7 +73,6 @@ export function hasSelection(flags: SelectionFlags): boolean {
 }
 
 function parseName(text: string, previous: string | undefined): string {
-  if (text === '') throw new InvalidArgumentError('It is empty; check that your variable is set.')
   if (previous !== undefined) throw new InvalidArgumentError('Pass this flag only once.')
   return text
 }

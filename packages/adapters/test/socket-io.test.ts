@@ -518,6 +518,26 @@ describe('an emitter', () => {
     },
   )
 
+  it.each([[[]], [undefined], [[undefined]]])('reaches nobody with the rooms %j', async (rooms) => {
+    const { cluster, b, ann, bob, cy } = await startChat()
+    const emitter = await createEmitter(cluster.node('d'))
+    const nobody = emitter.to(rooms as never)
+    nobody.emit('event', 'private')
+    nobody.of('/').volatile.except('attic').emit('event', 'private')
+    nobody.socketsJoin('vip')
+    nobody.socketsLeave('lobby')
+    emitter.in(rooms as never).disconnectSockets()
+    emitter.to('vip').emit('event', 'vip')
+    nobody.to(bob.id).emit('event', 'bob')
+    emitter.to('lobby').to([]).except([]).emit('event', 'lobby')
+    emitter.emit('event', 'all')
+    await emitter.flush()
+    await expect
+      .poll(() => [ann.events, bob.events, cy.events], patiently)
+      .toEqual([['lobby', 'all'], ['bob', 'lobby', 'all'], ['all']])
+    expect(await who(b.io)).toEqual(['ann', 'bob', 'cy'])
+  })
+
   it('loses nothing when its member closes at once, and reports later events', async () => {
     const { cluster, b, bob } = await startChat()
     const [node, onError] = [cluster.node('d'), vi.fn()]

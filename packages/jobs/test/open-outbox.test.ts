@@ -47,7 +47,7 @@ describe('openOutbox', () => {
     const detail = '0 jobs pending, 1 dead letters'
     expect(outbox.health()).toEqual({ name: 'store', status: 'ok', detail })
     deliver.mockResolvedValue(undefined)
-    expect(await outbox.deadLetters.replay()).toBe(1)
+    expect(await outbox.deadLetters.replay({})).toBe(1)
     await until(() => outbox.snapshot().delivered === 1)
   })
 

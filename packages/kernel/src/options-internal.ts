@@ -5,6 +5,8 @@ export {
   type CallOptions,
   callChoice,
   callDuration,
+  callFilter,
+  callFilters,
   callFlag,
   callSignal,
   checkCallOptions,

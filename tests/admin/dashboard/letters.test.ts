@@ -144,7 +144,7 @@ it('drops a row whose jobs someone else has replayed', async () => {
   await page.goto(`${web.adminUrl}/#dead`)
   await expect.poll(counts, patience).toEqual(['1'])
   seen.isBroken = false
-  await web.deadLetters.replay()
+  await web.deadLetters.replay({})
   const later = async () => {
     await page.clock.fastForward(60_000)
     return await counts()

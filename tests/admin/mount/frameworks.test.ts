@@ -33,7 +33,7 @@ it.each(Object.entries(webApps))(
     for (const [user, body, status] of [
       ['eve', '{}', 401],
       ['bob', '{}', 403],
-      ['ada', '{}', 200],
+      ['ada', '{"all":true}', 200],
       ['ada', '', 400],
       ['ada', JSON.stringify({ reason: 'x'.repeat(70_000) }), 413],
     ] as const) {

@@ -16,6 +16,7 @@ import {
   shortError,
 } from '../format.ts'
 import { invocation } from '../invocation.ts'
+import { rejectEmptyFilters } from '../job-filters.ts'
 import { fetchProcesses, nodeTable } from '../node-names.ts'
 import {
   formatJson,
@@ -55,6 +56,7 @@ export function deadLetters(program: Command): void {
   const group = program
     .command('dead-letters')
     .description('Inspect, replay and delete jobs that failed or expired.')
+  rejectEmptyFilters(group)
   filterCommand(group, {
     usage: 'list',
     description: 'List the dead letters of all nodes, oldest first per store (default).',
@@ -243,7 +245,8 @@ async function change(
 ): Promise<void> {
   const query = { ...queryOf(flags), ...(messageId === undefined ? {} : { messageId }) }
   const dryRun = flags.dryRun === true
-  if (Object.keys(query).length === 0 && flags.all !== true && !dryRun) {
+  const isAll = Object.keys(query).length === 0
+  if (isAll && flags.all !== true && !dryRun) {
     throw new Failure(
       'usage',
       'Select jobs by id, with a filter such as --application or --older-than, or with --all',
@@ -257,7 +260,9 @@ async function change(
   const force = flags.force === true ? { force: true } : {}
   const body = { ...query, ...force, ...(dryRun ? { dryRun } : perSecond) }
   const to = `${path}/${dryRun ? 'replay' : verb}`
-  const { skipped, ...answer } = await client.post<LetterCount>(to, { body, timeoutMs })
+  const { skipped, ...answer } = await (isAll && verb === 'purge' && !dryRun
+    ? purgeAll(client)
+    : client.post<LetterCount>(to, { body, timeoutMs }))
   // A purge also deletes the jobs that a replay skips.
   const counted: LetterCount =
     verb === 'purge'
@@ -273,6 +278,17 @@ async function change(
   else if (counted.count === 0) await suggestApplication(flags)
   reportRestricted(counted.isRestricted, 'dead letters')
   reportSkipped(counted.silent)
+}
+
+async function purgeAll(client: AdminClient): Promise<LetterCount> {
+  const purge = (body: object) => client.post<LetterCount>(`${path}/purge`, { body, timeoutMs })
+  try {
+    return await purge({ all: true })
+  } catch (error) {
+    if (!(error instanceof Failure) || error.code !== 'ERR_NODOSUM_PAYLOAD_INVALID') throw error
+    // A node of the release 669b96c8 does not know `all`, and takes an empty filter for it.
+    return await purge({})
+  }
 }
 
 async function exportAll(flags: FilterFlags & { readonly output?: string }): Promise<void> {

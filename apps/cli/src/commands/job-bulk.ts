@@ -90,7 +90,7 @@ async function changeAll(
   flags: BulkFlags,
 ): Promise<void> {
   const { method, group, dryRun } = flags
-  if (application === '' || (application ?? group) === undefined)
+  if ((application ?? group) === undefined)
     throw new Failure('usage', "error: missing required argument 'application'")
   if (application === undefined && method !== undefined)
     throw new Failure('usage', '--method also needs the name of its application')

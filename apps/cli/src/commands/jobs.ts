@@ -3,6 +3,7 @@ import type { Command } from 'commander'
 import { type AdminFlags, adminCommand } from '../admin-command.ts'
 import { Failure } from '../failure.ts'
 import { bytes, methodName } from '../format.ts'
+import { rejectEmptyFilters } from '../job-filters.ts'
 import { request } from '../job-request.ts'
 import { attemptsOf, durationOf } from '../job-table.ts'
 import { joinLines, paint, printNotice, show, stackLines } from '../output.ts'
@@ -40,6 +41,7 @@ export function jobs(program: Command): void {
       'Find pending and past jobs, see whose are failing, and pause, retry or cancel them.',
     )
     .addHelpText('after', examples)
+  rejectEmptyFilters(group)
   countCommands(group)
   listCommand(group)
   adminCommand(group, {

@@ -4,6 +4,7 @@ import type { Command } from 'commander'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
 import { Failure } from '../failure.ts'
 import { duration, integerIn, methodName, milliseconds, shortError } from '../format.ts'
+import { rejectEmptyFilters } from '../job-filters.ts'
 import { request } from '../job-request.ts'
 import { joinLines, printNotice, show, table } from '../output.ts'
 import { isPartial } from '../partial-answer.ts'
@@ -46,6 +47,7 @@ export function schedules(program: Command): void {
   const group = program
     .command('schedules')
     .description('List, trigger, pause and resume schedules (cron).')
+  rejectEmptyFilters(group)
   adminCommand(group, {
     usage: 'list',
     description: 'List the schedules that live nodes declare, and the first stored ones (default).',

@@ -12,7 +12,7 @@ type Rooms = string | readonly string[]
 export interface SocketIoEmitter<Events = Record<string, (...args: unknown[]) => void>> {
   /** Selects a namespace. Default: `/`. */
   of(namespace: string): SocketIoEmitter<Events>
-  /** Adds rooms or socket ids to the selection. */
+  /** Adds rooms or socket ids to the selection. An empty list alone selects nobody. */
   to(rooms: Rooms): SocketIoEmitter<Events>
   /** The same as `to`. */
   in(rooms: Rooms): SocketIoEmitter<Events>
@@ -65,19 +65,27 @@ const everyClient: Selection = { rooms: [], except: [], flags: {} }
 export class Emitter {
   readonly #channel: EmitterChannel
   readonly #target: { readonly nsp: string; readonly to: Selection }
+  /** Whether `to` was called. Socket.IO takes a selection without rooms for every client. */
+  readonly #isAddressed: boolean
 
-  constructor(channel: EmitterChannel, nsp = '/', to: Selection = everyClient) {
+  constructor(
+    channel: EmitterChannel,
+    nsp = '/',
+    to: Selection = everyClient,
+    isAddressed = false,
+  ) {
+    this.#isAddressed = isAddressed
     this.#channel = channel
     this.#target = { nsp, to }
   }
 
   of(namespace: string): Emitter {
     const nsp = namespace.startsWith('/') ? namespace : `/${namespace}`
-    return new Emitter(this.#channel, nsp, this.#target.to)
+    return new Emitter(this.#channel, nsp, this.#target.to, this.#isAddressed)
   }
 
   to(rooms: Rooms): Emitter {
-    return this.#select({ rooms: this.#target.to.rooms.concat(rooms) })
+    return this.#select({ rooms: this.#target.to.rooms.concat(rooms) }, true)
   }
 
   in(rooms: Rooms): Emitter {
@@ -100,20 +108,20 @@ export class Emitter {
     checkEvent(event, args, reservedForClients)
     const packet = { type: eventPacket, data: [event, ...args] }
     // An emitter cannot know which parser the servers use.
-    this.#channel.send(withTypeHints({ kind: 'broadcast', ...this.#target, packet }))
+    this.#sendToClients(withTypeHints({ kind: 'broadcast', ...this.#target, packet }))
     return true
   }
 
   socketsJoin(rooms: Rooms): void {
-    this.#channel.send({ kind: 'join', ...this.#target, rooms: [rooms].flat() })
+    this.#sendToClients({ kind: 'join', ...this.#target, rooms: [rooms].flat() })
   }
 
   socketsLeave(rooms: Rooms): void {
-    this.#channel.send({ kind: 'leave', ...this.#target, rooms: [rooms].flat() })
+    this.#sendToClients({ kind: 'leave', ...this.#target, rooms: [rooms].flat() })
   }
 
   disconnectSockets(close = false): void {
-    this.#channel.send({ kind: 'disconnect', ...this.#target, close })
+    this.#sendToClients({ kind: 'disconnect', ...this.#target, close })
   }
 
   serverSideEmit(event: string, ...args: unknown[]): void {
@@ -125,8 +133,17 @@ export class Emitter {
     return this.#channel.flush()
   }
 
-  #select(change: Partial<Selection>): Emitter {
-    return new Emitter(this.#channel, this.#target.nsp, { ...this.#target.to, ...change })
+  #sendToClients(command: Parameters<EmitterChannel['send']>[0]): void {
+    if (!this.#isAddressed || this.#target.to.rooms.length > 0) this.#channel.send(command)
+  }
+
+  #select(change: Partial<Selection>, isAddressed = this.#isAddressed): Emitter {
+    return new Emitter(
+      this.#channel,
+      this.#target.nsp,
+      { ...this.#target.to, ...change },
+      isAddressed,
+    )
   }
 }
 

@@ -3,6 +3,8 @@ import { type AuditAction, neverExpiresInMs, sleep } from '@nodosum/kernel/inter
 import {
   type CallOption,
   type CallOptions,
+  callFilter,
+  callFilters,
   callFlag,
   checkCallOptions,
   described,
@@ -14,20 +16,25 @@ import { undoneReason, undoneRemedy, withoutUndone } from '../records/undone-job
 import { removeDeadLetters } from '../store/any-store.ts'
 import { withoutSuperseded } from './own-ids.ts'
 
-/** Selects the dead letters that match all given fields. */
+/** Selects the dead letters that match all given fields. A field that is `undefined` is rejected. */
 export interface DeadLetterQuery {
-  readonly messageId?: string | undefined
-  readonly application?: string | undefined
+  readonly messageId?: string
+  readonly application?: string
   /** A contract method name. */
-  readonly method?: string | undefined
+  readonly method?: string
   /** An error code. */
-  readonly reason?: string | undefined
+  readonly reason?: string
   /** Matches messages dead-lettered before this time, in milliseconds since the Unix epoch. */
-  readonly beforeMs?: number | undefined
+  readonly beforeMs?: number
 }
 
-/** A query for one page of dead letters. */
-export interface DeadLetterPage extends DeadLetterQuery {
+/** A query for one page of dead letters. It has the fields of `DeadLetterQuery`, but only `messageId` rejects `undefined`. */
+export interface DeadLetterPage {
+  readonly messageId?: string
+  readonly application?: string | undefined
+  readonly method?: string | undefined
+  readonly reason?: string | undefined
+  readonly beforeMs?: number | undefined
   /** Default: 100; at most 1,000. */
   readonly limit?: number | undefined
   /** The `position` of the last dead letter on the previous page. */
@@ -56,7 +63,7 @@ const number = (min: number, max: number): CallOption => ({
   accepts: (value) => typeof value === 'number' && value >= min && value <= max,
 })
 const queryOptions: CallOptions = new Map([
-  ['messageId', callText],
+  ['messageId', callFilter(callText)],
   ['application', callText],
   ['method', callText],
   ['reason', callText],
@@ -67,8 +74,9 @@ const pageOptions: CallOptions = new Map([
   ['limit', number(1, pageMax)],
   ['after', number(0, Number.MAX_SAFE_INTEGER)],
 ])
+const changeOptions = callFilters(queryOptions)
 const replayOptions: CallOptions = new Map([
-  ...queryOptions,
+  ...changeOptions,
   ['perSecond', number(1, perSecondMax)],
   ['dryRun', callFlag],
   ['force', callFlag],
@@ -160,7 +168,9 @@ export class DeadLetters<Letter extends DeadLetterSummary> {
   }
 
   /** Yields the matching dead letters with their payloads, for example to copy them to a file. */
-  async *export(query: DeadLetterQuery = {}): AsyncGenerator<WithPayload<Letter>, void, undefined> {
+  async *export(
+    query: Omit<DeadLetterPage, 'limit' | 'after'> = {},
+  ): AsyncGenerator<WithPayload<Letter>, void, undefined> {
     checkCallOptions('deadLetters.export(query)', query, queryOptions)
     const queue = await this.#open()
     const hidden = { count: 0 }
@@ -176,14 +186,14 @@ export class DeadLetters<Letter extends DeadLetterSummary> {
   }
 
   /**
-   * Requeues dead letters with their original ids and resets their attempts. Resolves with the count once all are
+   * Requeues dead letters with their original ids and resets their attempts; `{}` matches all. Resolves with the count once all are
    * requeued. Messages that are dead-lettered during the replay are not requeued again. A job that ran a step after
    * `isLastAttempt` was true is skipped, and logged.
    *
    * @throws `CONFIG_INVALID` if `messageId` names such a job, without `force`
    */
-  async replay(options: ReplayOptions = {}): Promise<number> {
-    checkCallOptions('deadLetters.replay(options)', options, replayOptions)
+  async replay(options: ReplayOptions): Promise<number> {
+    checkChange('deadLetters.replay(options)', options, replayOptions)
     const { perSecond = perSecondDefault, dryRun = false, force = false, messageId } = options
     if (force && !dryRun && messageId === undefined)
       throw invalid('deadLetters.replay(options): force applies to one job, so pass its messageId')
@@ -225,10 +235,7 @@ export class DeadLetters<Letter extends DeadLetterSummary> {
 
   /** Permanently deletes the matching dead letters; `{}` matches all. Resolves with the count. */
   async purge(query: DeadLetterQuery): Promise<number> {
-    if (query === undefined) {
-      throw invalid('deadLetters.purge(query) deletes permanently: pass a filter, or {} for all')
-    }
-    checkCallOptions('deadLetters.purge(query)', query, queryOptions)
+    checkChange('deadLetters.purge(query)', query, changeOptions)
     this.#authorize?.('purge dead letters')
     const queue = await this.#open()
     const { store, logger } = queue
@@ -246,8 +253,13 @@ export class DeadLetters<Letter extends DeadLetterSummary> {
   }
 }
 
+function checkChange(call: string, query: DeadLetterQuery, known: CallOptions): void {
+  if (query === undefined) throw invalid(`${call} got undefined; pass a filter, or {} for all`)
+  checkCallOptions(call, query, known)
+}
+
 /** The store cannot apply these filters. */
-function isFiltered(queue: DeadLettersDependencies, { method }: DeadLetterQuery): boolean {
+function isFiltered(queue: DeadLettersDependencies, { method }: DeadLetterPage): boolean {
   return queue.access !== undefined || 'matches' in queue || method !== undefined
 }
 
@@ -313,7 +325,7 @@ function describe<Letter extends DeadLetterSummary>(
   return format.describe({ messageId: id, ...rest }, envelope)
 }
 
-function filterOf({ messageId, application, reason, beforeMs }: DeadLetterQuery): DeadLetterFilter {
+function filterOf({ messageId, application, reason, beforeMs }: DeadLetterPage): DeadLetterFilter {
   return { id: messageId, application, reason, beforeMs }
 }
 

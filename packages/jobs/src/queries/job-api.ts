@@ -32,24 +32,32 @@ export interface InTransaction {
   readonly transaction?: DatabaseClient | undefined
 }
 
-/** A contract, one of its methods, or their names. */
+/** A contract, one of its methods, or their names. A `method` that is `undefined` is rejected. */
 export type JobQueue =
   | { readonly id: string; readonly implement: unknown }
   | QueuedMethod
-  | { readonly application: string; readonly method?: string | undefined }
+  | { readonly application: string; readonly method?: string }
 
-/** Selects the jobs that match all of its fields. */
-export interface JobSelection extends JobLabels {
+/** Selects the jobs that match all of its fields. A field that is `undefined` is rejected. */
+export interface JobSelection {
   /** The caller's own id. */
-  readonly id?: string | undefined
+  readonly id?: string
+  /** The `group` of a job's `enqueue` or stored schedule. */
+  readonly group?: string
+  /** The id of the stored schedule that has enqueued a job. */
+  readonly scheduleId?: string
   /** Compared with the time at which a job finished, or else was enqueued. */
-  readonly since?: Date | undefined
+  readonly since?: Date
   /** Like `since`, but this time itself is excluded. */
-  readonly until?: Date | undefined
+  readonly until?: Date
 }
 
-/** The filters and the page of `jobs.list`. */
-export interface JobListOptions<State = JobState | KeptState> extends JobSelection {
+/** The filters and the page of `jobs.list`. Only `id`, `group` and `scheduleId` reject `undefined`. */
+export interface JobListOptions<State = JobState | KeptState>
+  extends Omit<JobSelection, 'since' | 'until'> {
+  /** As in `JobSelection`. */
+  readonly since?: Date | undefined
+  readonly until?: Date | undefined
   readonly application?: string | undefined
   readonly method?: string | undefined
   /** Default: `waiting`, `delayed`, `running` and `retrying`. */
@@ -76,7 +84,8 @@ export interface JobPageOptions<State = JobState | KeptState>
 
 export interface JobCountOptions {
   readonly application?: string | undefined
-  readonly group?: string | undefined
+  /** `undefined` is rejected. */
+  readonly group?: string
   /** Adds `completed` and `cancelled`: the jobs that have finished within their method's `keepMs`. */
   readonly withKept?: boolean | undefined
 }
@@ -237,8 +246,8 @@ export interface Jobs extends JobLookups, JobOverview {
     options?: BulkOptions<'waiting' | 'retrying' | 'delayed'>,
   ): Promise<number>
   /**
-   * Deletes kept jobs with their results before their `keepMs` ends, and resolves with their count. A filter that is
-   * explicitly `undefined` is rejected, because it would select all jobs. Only `state: 'dead'` deletes dead letters.
+   * Deletes kept jobs with their results before their `keepMs` ends, and resolves with their count.
+   * Only `state: 'dead'` deletes dead letters.
    */
   purge(
     queue: JobQueue,

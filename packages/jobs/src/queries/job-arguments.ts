@@ -4,6 +4,7 @@ import { isApplicationId, quoting } from '@nodosum/kernel/internal'
 import {
   type CallOption,
   type CallOptions,
+  callFilters,
   checkCallOptions,
   described,
 } from '@nodosum/kernel/options/internal'
@@ -37,6 +38,8 @@ export const queueOptions: CallOptions = new Map([
     },
   ],
 ])
+
+const queueFilters = callFilters(queueOptions)
 
 /** Whether a call has the form with a method, rather than the one with only a message id. */
 export function isMethod(value: unknown): value is QueuedMethod {
@@ -84,7 +87,7 @@ export function queueOf(call: string, queue: JobQueue): QueueNames {
   if (typeof queue === 'object' && queue !== null) {
     if ('implement' in queue) return { application: queue.id, method: undefined, isText: false }
     if (isMethod(queue)) return { ...addressOf(call, queue, 'any').of, isText: false }
-    checkCallOptions(call, queue, queueOptions)
+    checkCallOptions(call, queue, queueFilters)
     const { application, method } = queue
     if (application !== undefined) return { application, method, isText: true }
   }

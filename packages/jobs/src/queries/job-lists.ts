@@ -4,6 +4,7 @@ import { type KeptState, mergeCounts, noJobs } from '@nodosum/kernel/internal'
 import {
   type CallOptions,
   callChoice,
+  callFilter,
   callFlag,
   checkCallOptions,
 } from '@nodosum/kernel/options/internal'
@@ -26,7 +27,7 @@ const cursor = /^(\d+):(.+)$/
 const stateCursor = /^(waiting|delayed|running|retrying|dead|completed|cancelled):(.*)$/
 const countOptions: CallOptions = new Map([
   ['application', applicationOption],
-  ['group', ownIdOption],
+  ['group', callFilter(ownIdOption)],
   ['withKept', callFlag],
 ])
 const states = ['waiting', 'delayed', 'running', 'retrying', 'dead']

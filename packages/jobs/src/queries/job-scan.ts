@@ -9,11 +9,11 @@ import {
   type StoredJob,
 } from '@nodosum/kernel'
 import type { JobLabels } from '@nodosum/kernel/internal'
-import type { CallOption, CallOptions } from '@nodosum/kernel/options/internal'
+import { type CallOption, type CallOptions, callFilter } from '@nodosum/kernel/options/internal'
 import { ownIdOption } from '@nodosum/messaging/internal'
 import { jobOf, type ListedJob, labelsOf } from '../records/job-status.ts'
 import { authorizeJob } from './job-access.ts'
-import type { JobSelection } from './job-api.ts'
+import type { JobListOptions, JobSelection } from './job-api.ts'
 import { checkMessageId } from './job-arguments.ts'
 import type { QueryContext } from './query-context.ts'
 
@@ -43,9 +43,9 @@ const time: CallOption = {
 }
 
 export const selectionOptions: CallOptions = new Map([
-  ['id', ownIdOption],
-  ['group', ownIdOption],
-  ['scheduleId', ownIdOption],
+  ['id', callFilter(ownIdOption)],
+  ['group', callFilter(ownIdOption)],
+  ['scheduleId', callFilter(ownIdOption)],
   ['since', time],
   ['until', time],
 ])
@@ -108,7 +108,13 @@ function undecryptable(row: Row, self: string): NodosumError {
   return new NodosumError('ERR_NODOSUM_PAYLOAD_KEY_MISSING', message)
 }
 
-export function selectionOf({ id, group, scheduleId, since, until }: JobSelection): Selection {
+export function selectionOf({
+  id,
+  group,
+  scheduleId,
+  since,
+  until,
+}: Pick<JobListOptions, keyof JobSelection>): Selection {
   return {
     id: id?.toWellFormed(),
     group: group?.toWellFormed(),

@@ -9,7 +9,13 @@ import {
   type Scheduler,
 } from '@nodosum/kernel'
 import { type BulkOptions, type Job, listNames } from '@nodosum/kernel/internal'
-import { callChoice, callFlag, checkCallOptions } from '@nodosum/kernel/options/internal'
+import {
+  callChoice,
+  callFilter,
+  callFilters,
+  callFlag,
+  checkCallOptions,
+} from '@nodosum/kernel/options/internal'
 import type { MessageMethod } from '@nodosum/messaging'
 import { invalid, membersOf, ownIdOption } from '@nodosum/messaging/internal'
 import type { Producer } from '../enqueue/enqueue-calls.ts'
@@ -38,8 +44,8 @@ const defaultStates = {
 } as const
 
 const purgeOptions = new Map([
-  ...selectionOptions,
-  ['state', callChoice('completed', 'cancelled', 'dead')],
+  ...callFilters(selectionOptions),
+  ['state', callFilter(callChoice('completed', 'cancelled', 'dead'))],
   ['dryRun', callFlag],
 ])
 
@@ -115,14 +121,14 @@ export class QueueControl {
       call,
       options,
       new Map([
-        ['state', states],
-        ['group', ownIdOption],
+        ['state', callFilter(states)],
+        ['group', callFilter(ownIdOption)],
         ['dryRun', callFlag],
         ...(verb === 'retryAll' ? [['refreshOptions', callFlag] as const] : []),
       ]),
     )
     const { dryRun = false } = options
-    const group = groupOf(call, options)
+    const group = options.group?.toWellFormed()
     const selection = group === undefined ? undefined : { group }
     if (!dryRun) authorize(`${verb} ${application}`)
     if (options.refreshOptions && names.isText)
@@ -157,9 +163,6 @@ export class QueueControl {
     const call = 'jobs.purge(queue, options)'
     const names = queueOf(call, queue)
     checkCallOptions(call, options, purgeOptions)
-    for (const [name, value] of Object.entries(options))
-      if (value === undefined && selectionOptions.has(name))
-        throw invalid(`${call}: ${name} is undefined; leave it out to purge regardless of it`)
     const [{ application, method }, { state, dryRun = false }] = [names, options]
     if (!dryRun) authorize(`purge ${application}`)
     const request = { application, method, dryRun, selection: selectionOf(options) }
@@ -322,10 +325,4 @@ export class QueueControl {
         .catch(() => 'silent')
     return Promise.all(nodes.map(async (node) => ({ node, answer: await ask(node) })))
   }
-}
-
-/** A tenant that the caller has failed to look up must not stand for all tenants. */
-function groupOf(call: string, options: BulkOptions<JobState>): string | undefined {
-  if (!('group' in options) || options.group !== undefined) return options.group?.toWellFormed()
-  throw invalid(`${call}: group is undefined; to change the jobs of all groups, leave it out`)
 }

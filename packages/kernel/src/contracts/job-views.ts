@@ -44,9 +44,9 @@ export interface JobLabels {
 }
 
 export interface BulkOptions<State> {
-  /** Only the jobs of this group. An explicit `undefined` is rejected, because it would select all groups. */
+  /** Only the jobs of this group. `undefined` is rejected, as for `state`. */
   readonly group?: string
-  readonly state?: State | undefined
+  readonly state?: State
   /** Counts the matches without changing them. */
   readonly dryRun?: boolean | undefined
 }

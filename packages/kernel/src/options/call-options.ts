@@ -7,6 +7,8 @@ export interface CallOption {
   /** Describes the accepted values in errors, such as `true or false`. */
   readonly takes: string
   readonly accepts: (value: unknown) => boolean
+  /** Set by `callFilter`. */
+  readonly isFilter?: true
 }
 
 /** The option validators of one method, by option name. */
@@ -45,9 +47,19 @@ export function callChoice(...words: readonly string[]): CallOption {
   return { takes: oneOf(words), accepts: (value) => words.includes(value as string) }
 }
 
+/** Marks an option that may be left out, but not be `undefined`: a value that the caller has failed to look up must not select everything. */
+export function callFilter(option: CallOption): CallOption {
+  return { ...option, isFilter: true }
+}
+
+/** Applies `callFilter` to each option. */
+export function callFilters(options: CallOptions): CallOptions {
+  return new Map([...options].map(([name, option]) => [name, callFilter(option)]))
+}
+
 /**
- * Validates the options of a call. `undefined` is accepted for the object and for each option; unknown
- * options are rejected.
+ * Validates the options of a call. `undefined` is accepted for the object and for each option but a filter;
+ * unknown options are rejected.
  *
  * @param call the signature to show in errors, such as `request(to, payload, options)`
  * @throws `CONFIG_INVALID` naming the call, the option and the accepted values
@@ -61,6 +73,11 @@ export function checkCallOptions(call: string, given: unknown, known: CallOption
     const value = (given as Record<string, unknown>)[name]
     const option = known.get(name)
     if (option === undefined) throw invalid(call, unknownOption(name, known))
+    if (value === undefined && option.isFilter)
+      throw invalid(
+        call,
+        `got undefined for ${name}; pass a value, or leave the key out to match all`,
+      )
     if (value !== undefined && !option.accepts(value)) {
       const [rule, got] = [`${name} takes ${option.takes}, not `, described(value)]
       throw invalid(call, /^(id|key|headers)$|Key$/.test(name) ? quoting(rule, got) : rule + got)

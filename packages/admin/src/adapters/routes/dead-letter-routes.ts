@@ -112,7 +112,11 @@ export function deadLetterRoutes(service: AdminService): readonly ApiRoute[] {
       summary: 'List the dead letters of all nodes.',
       query: z.object({
         ...filter,
-        beforeMs: z.coerce.number().min(0).optional().describe(before),
+        // Plain coercion would turn an empty parameter into the year 1970.
+        beforeMs: z
+          .preprocess((value) => (value === '' ? value : Number(value)), z.number().min(0))
+          .optional()
+          .describe(before),
         after: z.string().optional().describe('The `next` cursor of the previous page'),
         limit: z.coerce.number().int().min(1).max(pageMax).default(pageMax),
       }),
@@ -220,16 +224,25 @@ export function deadLetterRoutes(service: AdminService): readonly ApiRoute[] {
       method: 'post',
       path: `${path}/purge`,
       scope: 'jobs',
-      summary: 'Permanently delete dead letters. An empty filter, {}, deletes all of them.',
-      body: z.strictObject(bodyFilter),
-      audited: filterFields,
+      summary: 'Permanently delete the matching dead letters.',
+      body: z.strictObject({
+        ...bodyFilter,
+        all: z.boolean().optional().describe('Must be true if there is no filter'),
+      }),
+      audited: ['all', ...filterFields],
       answer: { description: 'The number deleted', schema: letterCount },
-      run: async ({ body: query, user, scopes }) =>
-        counted(
+      run: async ({ body: { all, ...query }, user, scopes }) => {
+        // JSON drops a filter that is undefined, so an empty body may be a mistake.
+        if (all !== true && Object.keys(query).length === 0)
+          throw invalidRequest(
+            'The purge has no filter. Pass one, such as messageId, or all: true to delete every dead letter.',
+          )
+        return counted(
           await service
             .deadLetters(user)
             .count({ what: 'purge', query, payloads: scopes.includes('payloads') }),
-        ),
+        )
+      },
     }),
   ]
 }

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import type { Queue } from '../../core/job.ts'
 import type { AdminService } from '../../driver/admin-service.ts'
 import { pausedQueues } from '../../driver/paused-queues.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
@@ -20,6 +21,11 @@ const nodes = z.array(z.string())
 const counted = {
   description: 'The number of jobs. After an error, some may have been changed.',
   schema: z.object({ count: z.int(), missing: missing.optional() }),
+}
+
+/** A change rejects a `method` that is undefined. */
+function queueOf(application: string, method: string | undefined): Queue {
+  return method === undefined ? { application } : { application, method }
 }
 
 /** Routes for all jobs of an application, or of one of its methods. */
@@ -77,7 +83,7 @@ export function queueRoutes(service: AdminService): readonly ApiRoute[] {
       answer: counted,
       run: ({ path: { application = '' }, body: { method, state, dryRun, ...rest }, scopes }) => {
         const options = { ...(state && { state }), dryRun, ...selectionOf(rest, scopes) }
-        return countOf(service.node.jobs.retryAll({ application, method }, options))
+        return countOf(service.node.jobs.retryAll(queueOf(application, method), options))
       },
     }),
     apiRoute({
@@ -93,7 +99,7 @@ export function queueRoutes(service: AdminService): readonly ApiRoute[] {
       answer: counted,
       run: ({ path: { application = '' }, body: { method, state, dryRun, ...rest }, scopes }) => {
         const options = { ...(state && { state }), dryRun, ...selectionOf(rest, scopes) }
-        return countOf(service.node.jobs.cancelAll({ application, method }, options))
+        return countOf(service.node.jobs.cancelAll(queueOf(application, method), options))
       },
     }),
     apiRoute({
@@ -114,7 +120,7 @@ export function queueRoutes(service: AdminService): readonly ApiRoute[] {
       answer: counted,
       run: ({ path: { application = '' }, body: { method, state, dryRun, ...rest }, scopes }) => {
         const options = { ...(state && { state }), dryRun, ...selectionOf(rest, scopes) }
-        return countOf(service.node.jobs.purge({ application, method }, options))
+        return countOf(service.node.jobs.purge(queueOf(application, method), options))
       },
     }),
   ]
