@@ -19,6 +19,7 @@ import {
 } from '../../packages/store/src/index.ts'
 import { runSql } from '../../packages/store/src/postgres/sql-client.ts'
 import type { Library } from '../../packages/store/test/postgres-library.ts'
+import { poolOn } from '../../packages/store/test/postgres-set-up.ts'
 import type { PostgresServer } from '../../tools/test-support/src/postgres-server.ts'
 import { scratch, startNode, until } from '../support/start-nodes.ts'
 
@@ -209,8 +210,45 @@ export function itTakesUnawaitedCalls(
 
 export function itKeepsToTransactions(
   server: () => Promise<PostgresServer>,
-  open: (max: number) => Promise<Library>,
+  open: (max: number, database?: string) => Promise<Library>,
 ): void {
+  it('refuse a transaction of another database, except for firstTime', async () => {
+    const { pool } = await server()
+    const database = `tenant_${crypto.randomUUID().slice(0, 8)}`
+    await pool.query(`CREATE DATABASE ${database} TEMPLATE template0`)
+    const [library, tenant] = [await open(2), await open(1, database)]
+    onTestFinished(tenant.close)
+    await createPostgresTables(poolOn(await server(), { database }))
+    const { node, depot, everyCall, rows } = await startDepot(await server(), library)
+    // A SQL client that no store has used yet, as in a function's cold start.
+    const coldClient = (): JobClient => {
+      const query = (text: string, values: unknown[]) => runSql(library.client, text, values)
+      const store = postgresStore({ query })
+      return createJobClient({
+        cluster: node.cluster,
+        store,
+        subscribers: [depot],
+        logger: silentLogger,
+      })
+    }
+    const calls = await everyCall(coldClient)
+    const before = await rows()
+    const outcomes: unknown[] = []
+    for (const call of calls)
+      outcomes.push(
+        await tenant.inTransaction(call).catch(({ code, message }) => `${code}: ${message}`),
+      )
+    const refused = expect.stringMatching(/^ERR_NODOSUM_CONFIG_INVALID: .* another database/)
+    const lost = expect.stringContaining('ERR_NODOSUM_LOCK_LOST')
+    // The last four are `firstTime` without and with a key, a step, and the check of a lease.
+    expect(outcomes).toEqual([...calls.slice(4).map(() => refused), true, true, refused, lost])
+    const written = await runSql(
+      tenant.client,
+      'SELECT id FROM nodosum.messages UNION ALL SELECT id FROM nodosum.job_records UNION ALL SELECT key FROM nodosum.schedules',
+    )
+    expect([written, await rows(), node.metrics().stored?.problem]).toEqual([[], before, null])
+  })
+
   it('work with a pool of one, also as the first call of a job client', async () => {
     const library = await open(1)
     const { node, depot, everyCall, ran, rows } = await startDepot(await server(), library)

@@ -26,9 +26,10 @@ const wrap = (client: DatabaseClient) => ({
 })
 
 /** The store gets a wrapper, because it would open a spare connection beside a full `pg.Pool`. */
-async function openPg(max: number): Promise<Library> {
+async function openPg(max: number, database?: string): Promise<Library> {
   const { pool: shared, config } = await server()
-  const pool: typeof shared = Reflect.construct(shared.constructor, [{ ...config, max }])
+  const options = { ...config, max, database: database ?? config.database }
+  const pool: typeof shared = Reflect.construct(shared.constructor, [options])
   return {
     client: wrap(pool),
     close: () => pool.end(),

@@ -317,7 +317,9 @@ describe.each([
   'a Drizzle wrapper',
   'a Kysely wrapper that parses JSON',
 ])('calls in a transaction of %s', (name) => {
-  itKeepsToTransactions(server, (max) => open(name, { max }))
+  itKeepsToTransactions(server, (max, database) =>
+    open(name, { max, ...(database && { database }) }),
+  )
 })
 
 // Knex, Prisma and Sequelize refuse the application's own unawaited statements too.

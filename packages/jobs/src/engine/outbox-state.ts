@@ -94,8 +94,9 @@ export class OutboxState {
   }
 
   recordError(error: unknown): void {
-    // A caller's rollback says nothing about the store.
-    if (!isNodosumError(error) || error.details.transactionEnded === true) return
+    if (!isNodosumError(error)) return
+    // A caller's rollback or wrong transaction says nothing about the store.
+    if (error.details.transactionEnded === true || error.details.otherDatabase === true) return
     this.problem = error
     this.#problemBytes = this.#store.figures.bytes
   }

@@ -43,8 +43,8 @@ export interface MessageContext extends DeclaredLocals {
   readonly logFields: Readonly<Record<string, string>>
   /**
    * Records this message as handled, inside your transaction. Resolves to false for a duplicate: return
-   * immediately in that case, and the transaction's effects happen exactly once. The node's `store` option
-   * must use the same database. Records are kept for 30 days. A call with an idempotency key is deduplicated
+   * immediately in that case, and the transaction's effects happen exactly once. The transaction's database
+   * needs the store's tables. Records are kept for 30 days. A call with an idempotency key is deduplicated
    * by that key instead of its message id.
    *
    * @throws `CONFIG_INVALID` for a pool, or a client outside a transaction

@@ -7,7 +7,15 @@ import { sqlStateOf, storeFailed } from './postgres-errors.ts'
 import { execute, isInTransaction, poolOf, withOptionalRows } from './sql-client.ts'
 import { isPgClient, isWrapper, keepsOrder, libraryOf } from './sql-libraries.ts'
 import type { SqlRow } from './sql-statement.ts'
-import { guardStatement, newMark, readGuarded } from './transaction-sql.ts'
+import {
+  type DatabaseId,
+  type Guard,
+  guardStatement,
+  newMark,
+  otherDatabaseState,
+  type RequiredDatabase,
+  readGuarded,
+} from './transaction-sql.ts'
 
 /** The most jobs that may wait for one connection. */
 const queuedMax = 100_000
@@ -43,6 +51,8 @@ class Session {
   /** True during the synchronous part of a call, which precedes any COMMIT that its caller sends. */
   isCalling = false
   queued = 0
+  /** The database in which a statement has found this connection. Later ones need not check it. */
+  database: DatabaseId | null = null
 }
 
 /** The point in a transaction at which one statement ran. */
@@ -168,7 +178,7 @@ export class BoundTransaction {
   #ensureMarked(runner: Runner): void {
     if (this.#mark.text !== '') return
     this.withOptionalRows()
-      .#send(runner, 'SELECT 1 AS marked', [])
+      .#send(runner, 'SELECT 1 AS marked', [], null)
       .catch(() => undefined)
   }
 
@@ -186,13 +196,22 @@ export class BoundTransaction {
     return new BoundTransaction(this.callersClient, this.#session, this.#mark, this.#wasOpen, false)
   }
 
-  /** The deadline starts when the statement before it has ended. @throws `STORE_FAILED` if the transaction has ended */
-  run(runner: Runner, text: string, values: readonly unknown[]): Promise<readonly SqlRow[]> {
-    if (this.#sendsAtOnce) return this.#send(runner, text, values)
+  /**
+   * The deadline starts when the statement before it has ended.
+   *
+   * @throws `STORE_FAILED` if the transaction has ended; `CONFIG_INVALID` if it is not in the database `required`
+   */
+  run(
+    runner: Runner,
+    text: string,
+    values: readonly unknown[],
+    required: RequiredDatabase | null,
+  ): Promise<readonly SqlRow[]> {
+    if (this.#sendsAtOnce) return this.#send(runner, text, values, required)
     const { statements, inFlight } = this.#session
     return statements.run(async () => {
       while (inFlight.length > 0) await inFlight.at(-1)?.settled
-      return await this.#send(runner, text, values)
+      return await this.#send(runner, text, values, required)
     })
   }
 
@@ -246,6 +265,7 @@ export class BoundTransaction {
     runner: Runner,
     text: string,
     values: readonly unknown[],
+    required: RequiredDatabase | null,
   ): Promise<readonly SqlRow[]> {
     const [{ inFlight }, start] = [this.#session, this.#mark]
     if (start.error !== null) throw start.error
@@ -258,8 +278,10 @@ export class BoundTransaction {
     // Nothing of the caller's, such as a ROLLBACK, comes between a mark and a statement that is sent behind it.
     const followsMark = start.hasRows === null
     let refusal = endedError
+    const database = this.#toCheck(required)
     try {
-      const all = await this.#runGuarded(runner, text, values, own, after)
+      const all = await this.#runGuarded(runner, text, values, own, after, database)
+      if (database !== null) this.#session.database = database.id
       const { state, id, rows } = readGuarded(all)
       own.transactionId = id
       own.hasRows = all.length > 0
@@ -274,7 +296,11 @@ export class BoundTransaction {
       own.error = error as Error
       const sqlState = sqlStateOf(error)
       if (sqlState === noActiveTransaction) refusal = idleError
-      else if (sqlState !== null || !refusedByLibrary.test(own.error.message)) throw error
+      else if (sqlState === otherDatabaseState && required !== null) {
+        refusal = () => otherDatabaseError(required)
+        // The store itself may have moved, as behind a pooler.
+        void required.reread()
+      } else if (sqlState !== null || !refusedByLibrary.test(own.error.message)) throw error
       own.error = refusal()
     } finally {
       inFlight.splice(inFlight.indexOf(own), 1)
@@ -284,12 +310,20 @@ export class BoundTransaction {
     throw start.error
   }
 
+  #toCheck(required: RequiredDatabase | null): Guard['database'] {
+    if (required === null) return null
+    const { schema, id } = required
+    if (id === null) void required.reread()
+    return id === null || id === this.#session.database ? null : { schema, id }
+  }
+
   #runGuarded(
     runner: Runner,
     text: string,
     values: readonly unknown[],
     own: Mark,
     after: Promise<Error | null> | undefined,
+    database: Guard['database'],
   ): Promise<readonly SqlRow[]> {
     const [session, start] = [this.#session, this.#mark]
     // `inFlight` already has this statement.
@@ -321,6 +355,7 @@ export class BoundTransaction {
       requires: canTell ? start.text : own.text,
       transactionId: start.transactionId,
       wantsId: !this.#wasOpen,
+      database,
     })
     return runner.run(...guarded, {
       client: this.#needsRows ? client : withOptionalRows(client),
@@ -344,6 +379,12 @@ function noTransactionError(): NodosumError {
 function idleError(): NodosumError {
   const message = `${expected}: pass the client of your open transaction, and await the call before you commit`
   const details = { transactionEnded: true }
+  return new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message, { details })
+}
+
+export function otherDatabaseError({ id }: RequiredDatabase): NodosumError {
+  const message = `the transaction belongs to another database than that of the store${id === null ? '' : ` (${id.database})`}: pass a transaction of the store's database, or use a job client whose store is the other one`
+  const details = { otherDatabase: true }
   return new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message, { details })
 }
 

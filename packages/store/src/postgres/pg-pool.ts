@@ -140,3 +140,7 @@ export function requestCancel(pool: Pool, client: DatabaseClient): void {
     // This client only resembles pg's. Its statement keeps the connection until it ends.
   }
 }
+
+export function isFull({ totalCount, idleCount, options }: Pool): boolean {
+  return idleCount === 0 && totalCount >= (options?.max ?? Number.NaN)
+}

@@ -2,7 +2,7 @@ import { type DatabaseClient, NodosumError } from '@nodosum/kernel'
 import { withoutTracing } from '@nodosum/kernel/node/internal'
 import { withDeadline } from './deadline.ts'
 import { cancelAndWait, type OverdueStatement, unlessSilent } from './overdue-statements.ts'
-import { copyOf, type Pool, type PoolClient } from './pg-pool.ts'
+import { copyOf, isFull, type Pool, type PoolClient } from './pg-pool.ts'
 import { postgresError, sqlStateOf, storeFailed } from './postgres-errors.ts'
 import { runSql } from './sql-client.ts'
 
@@ -108,8 +108,7 @@ export class PoolAccess {
   }
 
   get isFull(): boolean {
-    const { totalCount, idleCount, options } = this.#pool
-    return idleCount === 0 && totalCount >= (options?.max ?? Number.NaN)
+    return isFull(this.#pool)
   }
 
   get #isSpareOpen(): boolean {

@@ -18,6 +18,7 @@ import { isPreparationLost, statementName } from './prepared-statements.ts'
 import { poolOf, runSql } from './sql-client.ts'
 import type { SqlRow } from './sql-statement.ts'
 import { decodeRows, encodeStatement } from './text-mode.ts'
+import type { RequiredDatabase } from './transaction-sql.ts'
 
 /** A statement that keeps a lease or ends one waits this many timeouts for a busy pool. */
 export const patientWaitFactor = 8
@@ -35,6 +36,8 @@ const readOnlyReportMs = 5_000
 export interface RunOptions {
   /** The caller's transaction. */
   readonly client?: DatabaseClient | undefined
+  /** Lets `client` belong to another database than the store. */
+  readonly isInAnyDatabase?: boolean
   /** The end of the statement ahead in `client`, with its error. This one is sent at once, but its deadline starts then. */
   readonly after?: Promise<Error | null> | undefined
   /** Receives the rows of a statement that succeeded after its deadline. A standby may still lack its commit. */
@@ -52,6 +55,8 @@ export class PostgresConnection {
   readonly timeoutMs: number
   /** Set for a client that changes values. It applies to the callers' transactions too, which share its plugins. */
   isInTextMode = false
+  /** The callers' transactions must belong to it. */
+  database: RequiredDatabase | null = null
   /** See `planGenerationSql`. */
   planGeneration = 'small'
   /** False once a prepared statement was lost, as behind PgBouncer before 1.21. */
@@ -111,7 +116,13 @@ export class PostgresConnection {
   ): Promise<readonly SqlRow[]> {
     const { client, after } = options
     const target = client ?? this.#client
-    if (target instanceof BoundTransaction) return await target.run(this, statement, given)
+    if (target instanceof BoundTransaction)
+      return await target.run(
+        this,
+        statement,
+        given,
+        options.isInAnyDatabase ? null : this.database,
+      )
     const [plain, values] = this.isInTextMode
       ? encodeStatement(statement, given)
       : [statement, given]

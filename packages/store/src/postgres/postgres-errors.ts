@@ -3,7 +3,11 @@ import { safeCause, withoutValues } from './client-text.ts'
 
 /** SQLSTATE codes for a full disk and a missing table. */
 const diskFull = '53100'
-const tableMissing = '42P01'
+export const tableMissingState = '42P01'
+
+/** Creating the tables in another database would only hide the mistake. */
+const tableMissingRemedy =
+  ": pass only transactions of the store's database; if that one lacks the table, call createPostgresTables(client) again"
 
 /** Poolers report all their errors as protocol_violation or internal_error, so only the text tells them apart. */
 const poolerStates = /^(08P01|XX000)$/
@@ -139,7 +143,7 @@ export function postgresError(error: unknown, values: readonly unknown[] = []): 
     matchLengths[known === undefined || aboutData.test(state ?? '') ? 'other' : 'known']
   const reason = withoutValues(texts.find(Boolean) ?? code ?? String(error), values, length, code)
   const cause = safeCause(error, reason)
-  const remedy = state === tableMissing ? ': call createPostgresTables(client) again' : ''
+  const remedy = state === tableMissingState ? tableMissingRemedy : ''
   const text = `PostgreSQL: ${reason}${remedy}`
   if (state === diskFull) return new NodosumError('ERR_NODOSUM_STORE_FULL', text, { cause })
   return storeFailed(classOf(known ?? {}) ?? 'permanent', text, cause)

@@ -19,6 +19,7 @@ import {
   savedStoreIdSql,
   tables,
 } from './postgres-schema.ts'
+import { type DatabaseId, serverSql } from './transaction-sql.ts'
 
 /** The first migration may build indexes on a table of any size. */
 export const migrationTimeoutMs = 600_000
@@ -242,10 +243,9 @@ async function apply(connection: PostgresConnection, sql: string): Promise<void>
   }
 }
 
-export interface StoreId {
+export interface StoreId extends DatabaseId {
   /** Null if the table `version` is empty. */
   readonly version: number | null
-  readonly stored: string
   /** What nodes compare. It also depends on the name of the database. */
   readonly sharedId: string
 }
@@ -256,7 +256,8 @@ export async function readStoreId(
   schema: string,
 ): Promise<StoreId> {
   const [row] = await connection.run(
-    `SELECT version, stored, left(md5(concat(stored, current_database())), 8) AS id FROM (
+    `SELECT version, stored, left(md5(concat(stored, current_database())), 8) AS id,
+      current_database()::text AS database, ${serverSql} AS server FROM (
       SELECT max(version) AS version, coalesce(max(store_id), ${savedStoreIdSql.replaceAll('nodosum', schema)}, '') AS stored
       FROM ${schema}.version) AS store`,
   )
@@ -265,6 +266,8 @@ export async function readStoreId(
       version: Number(row?.version) || null,
       stored: String(row?.stored),
       sharedId: String(row?.id),
+      database: String(row?.database),
+      server: String(row?.server),
     }
   const message = `the tables of postgresStore have schema version ${Number(row?.version)}, but this release supports ${postgresVersion}`
   throw new NodosumError('ERR_NODOSUM_STORE_FAILED', message)

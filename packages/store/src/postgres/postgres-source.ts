@@ -9,7 +9,7 @@ import {
   type StoreSource,
 } from '@nodosum/kernel'
 import { type CallOptions, callDuration, checkCallOptions } from '@nodosum/kernel/options/internal'
-import { BoundTransaction } from './bound-transaction.ts'
+import { BoundTransaction, otherDatabaseError } from './bound-transaction.ts'
 import { adaptToClient } from './client-probe.ts'
 import { ClusterRecord, type Role, readAsClient, recordMove } from './cluster-record.ts'
 import { finishMigrations } from './late-migrations.ts'
@@ -28,6 +28,7 @@ import { PostgresRegistry } from './postgres-registry.ts'
 import { PostgresStore } from './postgres-store.ts'
 import { SchemaWatch } from './schema-watch.ts'
 import { checkClient, withOptionalRows } from './sql-client.ts'
+import { StoreDatabase } from './store-database.ts'
 
 /** Default deduplication window of `firstTime`: 30 days. */
 const handledKeptMsDefault = 2_592_000_000
@@ -136,7 +137,13 @@ export function postgresStore(
       })
       if (warning !== null) logger?.warn({ event: 'store.migration_missing' }, warning.message)
       if (maintains) await requireGrants(connection, schema)
+      const askedMs = performance.now()
       const storeId = await readStoreId(reader, schema)
+      const database = StoreDatabase.of(client, schema, queryTimeoutMs)
+      if (transaction === undefined) database.id = storeId
+      else if (await database.differsFrom(storeId, performance.now() - askedMs))
+        throw otherDatabaseError(database)
+      connection.database = database
       const record = await ClusterRecord.open(connection, reader, {
         schema,
         cluster,
@@ -307,7 +314,7 @@ export async function movePostgresJobs(
   }).catch(rethrowIdempotent)
 }
 
-/** Only the pool can serve a wrapper that returns no rows, or migrate the tables. Neither is an error of the database. */
+/** Only the pool can replace a wrapper without rows or a transaction of another database, or migrate the tables. None is an error of the database. */
 function needsPool({ class: kind, cause, details }: NodosumError): boolean {
   return kind === 'permanent' && cause === undefined && details.knownClusters === undefined
 }

@@ -395,7 +395,10 @@ export class PostgresStore implements MessageStore, StoreTransactions {
   ): Promise<readonly SqlRow[]> {
     const endsLease = name === 'delivered' || name === 'dead'
     const waitMs = endsLease ? patientWaitFactor * this.#connection.timeoutMs : undefined
-    return this.#connection.run(this.#sql[name], values, { client, waitMs, isPrepared: endsLease })
+    // The records of `firstTime` belong with the handler's writes, wherever those are.
+    const isInAnyDatabase = name === 'firstTime' || name === 'recordKey' || name === 'fingerprint'
+    const options = { client, waitMs, isPrepared: endsLease, isInAnyDatabase }
+    return this.#connection.run(this.#sql[name], values, options)
   }
 
   /** Goes by `handledKeptMs`, because the records of transactions outlast the window of idempotency keys. */

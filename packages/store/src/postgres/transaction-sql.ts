@@ -1,5 +1,5 @@
 /**
- * Makes a statement conditional on the transaction in which its call began.
+ * Makes a statement conditional on the transaction in which its call began, and on that transaction's database.
  *
  * Each statement adds a mark to a transaction-local setting, and a later one writes only if that mark is still there.
  * Unlike a transaction id, a mark also disappears in a rollback to a savepoint. The condition raises no error, because
@@ -23,6 +23,51 @@ export function newMark(): string {
   return `${(++lastMark).toString(36)},`.padStart(markLength, '0')
 }
 
+/** Tells one database from another. */
+export interface DatabaseId {
+  readonly database: string
+  /** The result of `serverSql`. */
+  readonly server: string
+  /** The id in the table `version`. Empty if it is unknown. */
+  readonly stored: string
+}
+
+/** The database to which a transaction must belong. */
+export interface RequiredDatabase {
+  /** A quoted identifier. */
+  readonly schema: string
+  /** Null until the store's own client has answered. */
+  readonly id: DatabaseId | null
+  /** Asks that client again. Never rejects, but resolves with the error. */
+  reread(): Promise<unknown>
+}
+
+/** Identifies a running server, in a form that no setting of a session changes. */
+export const serverSql = "encode(timestamptz_send(pg_postmaster_start_time()), 'hex')"
+
+/** invalid_catalog_name, which a statement in an open transaction has no other reason to raise. */
+export const otherDatabaseState = '3D000'
+
+/**
+ * A copy on the same server has another name, and a namesake on another server has another id. The id outlasts a
+ * restart or a failover, and the server outlasts tables that were recreated. `databaseCheck` is the same rule in SQL.
+ */
+export function isSameDatabase(own: DatabaseId, other: DatabaseId): boolean {
+  const hasOtherId = own.stored !== '' && other.stored !== '' && own.stored !== other.stored
+  return own.database === other.database && (own.server === other.server || !hasOtherId)
+}
+
+/**
+ * A column that fails its statement in another database. Unlike a result, an error reaches a client without rows, and
+ * keeps the caller's own writes from committing without their job.
+ */
+function databaseCheck(schema: string, offset: number): string {
+  const [database, server, stored] = [1, 2, 3].map((at) => `$${offset + at}::text`)
+  return `CASE WHEN current_database()::text = ${database} AND (${serverSql} = ${server}
+      OR NOT EXISTS (SELECT FROM ${schema}.version WHERE store_id <> nullif(${stored}, ''))) THEN true
+    ELSE has_database_privilege('of the Nodosum store, in this transaction', 'CONNECT') END AS is_own_database`
+}
+
 export interface Guard {
   /** The mark that this statement adds. */
   readonly adds: string
@@ -30,18 +75,23 @@ export interface Guard {
   /** The transaction that set the required mark. Empty if it is unknown. */
   readonly transactionId: string
   readonly wantsId: boolean
+  /** Null if the statement need not check its database. */
+  readonly database: { readonly schema: string; readonly id: DatabaseId } | null
 }
 
 /** Rewrites one of the store's statements. Pass its result to `readGuarded`. */
 export function guardStatement(
   text: string,
   values: readonly unknown[],
-  { adds, requires, transactionId, wantsId }: Guard,
+  { adds, requires, transactionId, wantsId, database }: Guard,
 ): [string, unknown[]] {
   const [added, required, marker] = [1, 2, 3].map((at) => `$${values.length + at}::text`)
+  const all = [...values, adds, requires, transactionId]
+  const check = database === null ? '' : `, ${databaseCheck(database.schema, all.length)}`
+  if (database !== null) all.push(database.id.database, database.id.server, database.id.stored)
   const caller = `caller AS MATERIALIZED (
     SELECT xid, strpos(marks, ${required}) > 0
-      OR (length(marks) > ${recentLength} AND ${required} COLLATE "C" BETWEEN marks AND substr(marks, ${markLength + 1})) AS is_open
+      OR (length(marks) > ${recentLength} AND ${required} COLLATE "C" BETWEEN marks AND substr(marks, ${markLength + 1})) AS is_open${check}
     FROM (SELECT txid_current_if_assigned() AS xid, set_config('nodosum.marks',
         left(marks, ${markLength}) || right(substr(marks, ${markLength + 1}), ${recentLength}), true) AS marks
       FROM concat(current_setting('nodosum.marks', true), ${added}) AS marks) AS marked)`
@@ -60,10 +110,7 @@ export function guardStatement(
     ? `, found.* FROM caller LEFT JOIN (SELECT 'row'::text AS present, * FROM guarded) AS found ON true`
     : ' FROM caller'
   const head = queries.replace(/WITH( RECURSIVE)?/, (start) => `${start} ${caller},`)
-  return [
-    `${head} guarded AS (${main}) SELECT ${state}${from}`,
-    [...values, adds, requires, transactionId],
-  ]
+  return [`${head} guarded AS (${main}) SELECT ${state}${from}`, all]
 }
 
 /** `id` is that of the transaction. It is empty if it was not wanted, or if the client returns no rows. */
