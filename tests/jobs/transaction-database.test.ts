@@ -102,6 +102,24 @@ it.each([
   await expect(enqueueIn(other, client)).rejects.toMatchObject(refused)
 })
 
+it('refuses a first call in another database while its own pool is full', async () => {
+  const [own, other] = [await poolWithTables(1), await poolWithTables()]
+  const busy = await own.connect()
+  const outcome = enqueueIn(other, clientOn(own)).catch((error: unknown) => error)
+  await vi.waitFor(() => expect(own.waitingCount).toBeGreaterThan(0), { interval: 2 })
+  await busy.query('SELECT pg_sleep(0.03)')
+  busy.release()
+  expect(await outcome).toMatchObject(refused)
+  expect(await jobsIn(other)).toBe(0)
+})
+
+it('asks for no second connection if a first call has one of its own pool', async () => {
+  const own = await poolWithTables(1)
+  const query = vi.spyOn(own, 'query')
+  await enqueueIn(own, clientOn(own))
+  expect(query.mock.calls.filter(([text]) => text.includes('postmaster'))).toEqual([])
+})
+
 it('refuses a first call in another database while its own has no tables yet', async () => {
   const [own, other] = [
     poolOn(await server(), { database: await newDatabase() }),

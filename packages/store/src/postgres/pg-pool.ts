@@ -17,6 +17,7 @@ export interface Pool {
     readonly password?: unknown
     readonly query_timeout?: number
   }
+  readonly _clients?: readonly object[]
   readonly totalCount: number
   readonly idleCount: number
   readonly waitingCount: number

@@ -141,7 +141,7 @@ export function postgresStore(
       const storeId = await readStoreId(reader, schema)
       const database = StoreDatabase.of(client, schema, queryTimeoutMs)
       if (transaction === undefined) database.id = storeId
-      else if (await database.differsFrom(storeId, performance.now() - askedMs))
+      else if (await database.differsFrom(transaction, storeId, performance.now() - askedMs))
         throw otherDatabaseError(database)
       connection.database = database
       const record = await ClusterRecord.open(connection, reader, {

@@ -1,7 +1,8 @@
 /** Knows which database is the store's. Only the store's own client can tell, because a transaction may belong to any. */
 import type { DatabaseClient } from '@nodosum/kernel'
+import { BoundTransaction } from './bound-transaction.ts'
 import { withDeadline } from './deadline.ts'
-import { isFull, type Pool } from './pg-pool.ts'
+import type { Pool } from './pg-pool.ts'
 import { PostgresConnection } from './postgres-connection.ts'
 import { sqlStateOf, tableMissingState } from './postgres-errors.ts'
 import { readStoreId } from './postgres-migrations.ts'
@@ -34,16 +35,14 @@ export class StoreDatabase implements RequiredDatabase {
   }
 
   /** For a store that opens through a transaction in the database `found`. False if the store's client does not answer in time. */
-  async differsFrom(found: DatabaseId, roundTripMs: number): Promise<boolean> {
+  async differsFrom(transaction: object, found: DatabaseId, roundTripMs: number): Promise<boolean> {
+    const given = transaction instanceof BoundTransaction ? transaction.callersClient : transaction
+    // A connection of the store's own pool needs no second one to tell its database.
+    if ((poolOf(this.#client) as Pool | null)?._clients?.includes(given)) this.id = found
     if (this.id !== null && isSameDatabase(this.id, found)) return false
-    const pool = poolOf(this.#client) as Pool | null
-    const mayAnswer = pool === null || !isFull(pool)
-    const reading = this.reread()
-    if (mayAnswer) {
-      const waitMs = answerWait.ms + answerWait.roundTrips * roundTripMs
-      const error = await withDeadline(reading, waitMs, () => new Error()).catch(() => null)
-      if (sqlStateOf(error) === tableMissingState) return true
-    }
+    const waitMs = answerWait.ms + answerWait.roundTrips * roundTripMs
+    const error = await withDeadline(this.reread(), waitMs, () => new Error()).catch(() => null)
+    if (sqlStateOf(error) === tableMissingState) return true
     return this.id !== null && !isSameDatabase(this.id, found)
   }
 
