@@ -32,24 +32,25 @@ const rarely = { cron: '0 9 29 2 *' }
 interface Kind {
   start(web: Node): Promise<unknown>
   /** Enqueues more work for the same handler. Only these kinds have `draining` and `postpone`. */
-  more?(node: Pick<Node, 'enqueue' | 'emit'>): Promise<unknown>
+  more?(node: Pick<Node, 'enqueue' | 'emit'>, options?: { delayMs: number }): Promise<unknown>
 }
 
 const kinds: Record<string, Kind> = {
   'a job': {
     start: (web) => web.enqueue(work.job, 'all'),
-    more: (node) => node.enqueue(work.job, 'more'),
+    more: (node, options) => node.enqueue(work.job, 'more', options),
   },
   'a subscriber': {
     start: (web) => web.emit(placed, 'all'),
-    more: (node) => node.emit(placed, 'more'),
+    more: (node, options) =>
+      options ? node.enqueue(work.subscriber, 'more', options) : node.emit(placed, 'more'),
   },
   'a stored tick': {
     async start({ jobs }) {
       await jobs.setSchedule(work.tick, 'all', { id: 'nightly', ...rarely })
       await jobs.runSchedule(work.tick, 'nightly')
     },
-    more: (node) => node.enqueue(work.tick, 'more'),
+    more: (node, options) => node.enqueue(work.tick, 'more', options),
   },
   'a declared tick': { start: (web) => web.schedules.trigger('nightly') },
   'a message with a guarantee': { start: (web) => web.send(work.message, 'all') },
@@ -62,6 +63,7 @@ interface Scene {
   readonly kill: () => Promise<void>
   readonly sleep: (ms: number) => Promise<void>
   readonly more: () => Promise<unknown>
+  readonly moreLater: () => Promise<unknown>
 }
 
 interface Ending {
@@ -146,6 +148,13 @@ const endings: Record<string, Ending> = {
         .catch(() => undefined),
     [1, 1],
   ),
+  'wraps the error of an API that draining has aborted': inDrain(
+    ({ draining }) =>
+      once(new EventTarget(), 'never', { signal: draining }).catch((cause: unknown) => {
+        throw new Error('the export has failed', { cause })
+      }),
+    [1, 1],
+  ),
   'has looked at draining only before the drain': inDrain(
     ({ draining }, { sleep }) => draining.aborted || sleep(3_000),
     [1],
@@ -153,6 +162,10 @@ const endings: Record<string, Ending> = {
   'enqueues its rest in a drain': inDrain(
     (context, scene) => pollDraining(context, scene).then(scene.more),
     [1],
+  ),
+  'stops for a drain, and only plans its next run': inDrain(
+    (context, scene) => pollDraining(context, scene).then(scene.moreLater),
+    [1, 1],
   ),
   'has enqueued its method only before the drain': inDrain(
     (context, scene) => scene.more().then(() => pollDraining(context, scene)),
@@ -181,6 +194,7 @@ describe.each(Object.entries(kinds))('%s', (_, kind) => {
         kill: () => cluster.kill(id),
         sleep: (ms) => new Promise((resolve) => void cluster.scheduler.after(ms, resolve)),
         more: async () => await kind.more?.(worker),
+        moreLater: async () => await kind.more?.(worker, { delayMs: 120_000 }),
       }
       first.resolve({ scene, messageId: context.messageId })
       await ending.run(context, scene)

@@ -60,13 +60,12 @@ export class DrainNotice {
 
   /** Whether a run that has ended with this error has to continue elsewhere. */
   requiresMove(error: unknown): boolean {
-    // Node's APIs wrap the reason of an aborted signal.
-    return this.#owesRun || (this.#isGiven && isMove((error as Error | null)?.cause))
+    return this.#owesRun || (this.#isGiven && hasCause((error as Error | null)?.cause, isMove))
   }
 
   /** Whether a step has thrown because of the signal. */
   hasAborted(error: unknown): boolean {
-    return this.#isGiven && isAbort(error)
+    return this.#isGiven && hasCause(error, isAbort)
   }
 
   #seen(): void {
@@ -74,10 +73,15 @@ export class DrainNotice {
   }
 }
 
-/** Libraries wrap the reason of an aborted signal, or replace it with an error of their own. */
-function isAbort(error: unknown, depth = 0): boolean {
+/** Node's APIs, libraries and handlers each wrap the reason of an aborted signal. */
+function hasCause(error: unknown, matches: (error: Error) => boolean, depth = 0): boolean {
   if (!isError(error) || depth > causesMax) return false
-  return isMove(error) || /Abort|Cancel/.test(error.name) || isAbort(error.cause, depth + 1)
+  return matches(error) || hasCause(error.cause, matches, depth + 1)
+}
+
+/** Some libraries replace that reason with an error of their own. */
+function isAbort(error: Error): boolean {
+  return isMove(error) || /Abort|Cancel/.test(error.name)
 }
 
 /**

@@ -106,10 +106,8 @@ export async function storeJobs<Call extends Envelope>(
   }
   const status = unique?.status ?? 'added'
   if (status !== 'kept')
-    for (const { application, call } of jobs) {
-      const successors = Successors.ofCaller(application, call)
-      if (successors !== null) successors.count += 1
-    }
+    for (const { application, call } of jobs)
+      Successors.ofCaller(application, call)?.stored(call, nowMs)
   return rows.map(({ id }, index) => {
     expected?.[index]?.stored(positions[index] ?? 0, status)
     const messageId = unique?.id ?? id

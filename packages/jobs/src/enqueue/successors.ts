@@ -2,11 +2,14 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import type { Envelope } from '../ports.ts'
 
+/** A job that is due later than this is a next run, such as tomorrow's, and not the rest of this one. */
+const restDelayMsMax = 60_000
+
 const current = new AsyncLocalStorage<Successors>()
 
 /** The jobs of its own method that one run of a handler enqueues. */
 export class Successors {
-  /** How many it has stored. */
+  /** How many it has stored that may be its rest. */
   count = 0
   /** A connection or a timer that the handler has opened keeps its async context for ever. */
   isOver = false
@@ -25,6 +28,10 @@ export class Successors {
     const caller = current.getStore()
     if (caller === undefined || caller.isOver) return null
     return caller.#application === application && caller.#method === method ? caller : null
+  }
+
+  stored({ notBeforeMs = 0 }: Envelope, nowMs: number): void {
+    if (notBeforeMs - nowMs <= restDelayMsMax) this.count += 1
   }
 
   track(handler: () => unknown): unknown {
