@@ -122,6 +122,11 @@ export class Claimer {
     this.wake(route, jobs.count, jobs)
   }
 
+  /** Whether this node claims the queue's jobs by itself. */
+  canRun(route: string): boolean {
+    return !this.#dependencies.onlyEnqueues?.() && this.#queue(route).workers.mode() !== 'none'
+  }
+
   /** Wakes the queue's workers on other nodes. */
   notify(route: string, jobs: NewJobs): void {
     this.#queue(route).workers.notify?.(jobs)

@@ -13,16 +13,18 @@ const dueDelayMinMs = 10
 const restingPace: TurnPace = { stepMs: 400, periodMsMax: 2_000 }
 /** A poll this shortly before a turn serves as that turn. */
 const servedMs = 50
-/** A node rests after this many polls in a row without a ready job or a wake-up. */
-const quietPollsMin = 20
+/** The polls before a node rests: after its start, until the members know of it, and after the last sign of a backlog. */
+const pollsBeforeRest = { start: 20, backlog: 2 }
+/** A job that a poll finds is usually being claimed by its sender. A queue that is still ready this much later has a backlog. */
+const secondLookMs = 25
 /** A poll does not count the jobs. Each woken worker that was resting polls, and wakes as many if jobs are left. */
-const wokenFromRest = 4
+const wokenForBacklog = 4
 
 type PollerDependencies = ClaimerDependencies & Pick<OutboxDependencies, 'turnTakers'>
 
 /**
- * Polls the store for queues with ready jobs, and keeps a claimer for each of their applications. The resting nodes of
- * a shared store take turns, so each node wakes the workers of what it finds.
+ * Polls the store for queues with ready jobs, and keeps a claimer for each of their applications. Without a backlog, the
+ * nodes of a shared store rest: they take turns, so each node wakes the workers of what it finds.
  */
 export class Poller {
   /** False until the backlog of an earlier process is known. */
@@ -35,11 +37,11 @@ export class Poller {
   /** On the monotonic clock. */
   #nextPollMs = Number.POSITIVE_INFINITY
   #isPolling = false
-  #quietPolls = 0
+  #pollsBeforeRest: number = pollsBeforeRest.start
   /** Whether the node was resting after its last poll. */
   #hasRested = false
-  /** The queues that the last poll has found ready. */
-  #ready: ReadonlySet<string> = new Set()
+  /** For each queue that the last poll has found ready, how many polls in a row have. */
+  #sightings = new Map<string, number>()
   /** The store's clock minus the monotonic one. Null if the store has no clock. */
   #clockOffsetMs: number | null = null
 
@@ -59,7 +61,7 @@ export class Poller {
   /** Null unless this node rests. */
   get turns(): Turns | null {
     const { self, state, scheduler, turnTakers } = this.#dependencies
-    if (this.#quietPolls < quietPollsMin || state.problem !== null || state.isPaused) return null
+    if (this.#pollsBeforeRest > 0 || state.problem !== null || state.isPaused) return null
     if (this.#clockOffsetMs === null || turnTakers === undefined) return null
     return { self, nodes: turnTakers(), clockMs: scheduler.nowMs() + this.#clockOffsetMs }
   }
@@ -91,10 +93,13 @@ export class Poller {
 
   /** Call when another node has announced jobs. */
   woken(queue: QueueName & NewJobs): void {
-    const wasResting = this.turns !== null
-    this.#quietPolls = 0
     this.claimer(queue.application).added(queue.route, queue)
-    if (wasResting) this.pollWithin(dueDelayMinMs)
+    if (queue.count < wokenForBacklog) return
+    const wasResting = this.turns !== null
+    this.#stayAwake()
+    if (!wasResting) return
+    this.#sightings.set(nameOf(queue), 1)
+    this.pollWithin(dueDelayMinMs)
   }
 
   async dispatchClaimed(application: string): Promise<void> {
@@ -157,7 +162,7 @@ export class Poller {
     const setPauses = this.#dependencies.pauses?.beginRead()
     const { ready, nextDueMs, nextTickMs, pauses, clockMs } = await store.queues.poll(nowMs())
     this.#clockOffsetMs = clockMs === undefined ? null : clockMs - scheduler.nowMs()
-    this.#quietPolls = ready.length === 0 ? this.#quietPolls + 1 : 0
+    this.#pollsBeforeRest = Math.max(0, this.#pollsBeforeRest - 1)
     setPauses?.(pauses)
     this.onPolled?.(nextTickMs)
     this.hasPolled = true
@@ -174,15 +179,28 @@ export class Poller {
     if (nextDueMs !== null) this.pollWithin(Math.max(dueDelayMinMs, nextDueMs - nowMs()))
   }
 
-  /** Only new queues need this: one that stays ready soon ends the rest of every node. */
+  /** A queue that stays ready needs no further wake-up, because it soon ends the rest of every node. */
   #wakeWorkers(ready: readonly (QueueName & { readonly priority: number })[]): void {
-    const nameOf = ({ application, route }: QueueName): string => `${application} ${route}`
-    const count = this.#hasRested ? wokenFromRest : 1
+    const earlier = this.#sightings
+    this.#sightings = new Map()
     for (const head of ready) {
-      if (this.#ready.has(nameOf(head))) continue
-      const jobs = { count, priority: head.priority, isUncommitted: false }
-      this.claimer(head.application).notify(head.route, jobs)
+      const sightings = (earlier.get(nameOf(head)) ?? 0) + 1
+      this.#sightings.set(nameOf(head), sightings)
+      const claimer = this.claimer(head.application)
+      const jobs = { priority: head.priority, isUncommitted: false }
+      if (sightings === 1) {
+        if (!claimer.canRun(head.route)) claimer.notify(head.route, { ...jobs, count: 1 })
+        this.pollWithin(secondLookMs)
+      } else this.#stayAwake()
+      if (sightings === 2) claimer.notify(head.route, { ...jobs, count: wokenForBacklog })
     }
-    this.#ready = new Set(ready.map(nameOf))
   }
+
+  #stayAwake(): void {
+    this.#pollsBeforeRest = Math.max(this.#pollsBeforeRest, pollsBeforeRest.backlog)
+  }
+}
+
+function nameOf({ application, route }: QueueName): string {
+  return `${application} ${route}`
 }

@@ -26,6 +26,7 @@ export class StoreQueries {
 
   /** The first node of the store counts it. A node that may not use the admin channel is not trusted with that. */
   readonly countingNode: CountingNode = {
+    nodes: () => storeMembers(this.#host.directory, this.#stored().sharedId).length,
     find: () => {
       const node = this.peers().find((peer) => this.#mayCount(peer))
       return node === this.#host.self ? undefined : node

@@ -199,7 +199,8 @@ export class JobStats {
       (store.shared?.queues.scannedBytes ?? 0) / scannedBytesPerRow,
     )
     const intervalMs = rows * (this.#isWatched ? watchedIntervalPerRowMs : countIntervalPerRowMs)
-    if (scheduler.nowMs() - this.#countedMs >= intervalMs) {
+    const spacingMs = this.#isWatched ? 0 : this.counter.spacingMs
+    if (scheduler.nowMs() - this.#countedMs >= Math.max(intervalMs, spacingMs)) {
       this.#isCounting = true
       this.#isWatched = false
       this.#isStale = false

@@ -3,6 +3,8 @@ import type { JobCounts, MessageStore, NodeId, Scheduler } from '@nodosum/kernel
 const timeoutMinMs = 500
 /** A node that has given no count is left alone for this long, so that it delays only one count. */
 const askAgainMs = 30_000
+/** All nodes of a store together want about five counts a second, until each waits the longest time. */
+const spacing = { nodesWithout: 5, perNodeMs: 200, maxMs: 10_000 }
 
 /** One count of a store. Its times are durations, because the clocks of nodes may differ. */
 export interface StoreCount {
@@ -15,6 +17,8 @@ export interface StoreCount {
 
 /** Reaches the node that counts a shared store for all of its nodes. */
 export interface CountingNode {
+  /** The number of nodes that share the store. */
+  nodes(): number
   /** Returns undefined if this node has to count. */
   find(): NodeId | undefined
   ask(node: NodeId, ageMaxMs: number, timeoutMs: number): Promise<StoreCount | null>
@@ -39,6 +43,12 @@ export class StoreCounter {
 
   constructor(dependencies: Dependencies) {
     this.#dependencies = dependencies
+  }
+
+  /** The least time between this node's counts, so that their rate does not grow with the cluster. */
+  get spacingMs(): number {
+    const nodes = this.#dependencies.countingNode?.nodes() ?? 0
+    return nodes > spacing.nodesWithout ? Math.min(spacing.maxMs, nodes * spacing.perNodeMs) : 0
   }
 
   /** Scans the store, unless this node has done so within `ageMaxMs`. */

@@ -13,9 +13,16 @@ const head = { application: 'mail', route: '', priority: 0, position: 1 }
 /** Nodes without workers, each with clocks that would put its turn on that of the first. */
 async function resting(ids = ['a', 'b', 'c', 'd']) {
   const { scheduler, advance } = virtualTime()
-  const world = { takers: ids, ready: [] as (typeof head)[], frozen: '' }
+  const world = {
+    takers: ids,
+    ready: [] as (typeof head)[],
+    frozen: '',
+    mode: 'none' as 'none' | 'slots',
+  }
   const polls: { id: string; atMs: number }[] = []
-  const woken: string[] = []
+  const woken: [node: string, jobs: number][] = []
+  /** The queues that only the next poll finds ready. */
+  const brief: (typeof head)[] = []
   const prune = vi.fn(async () => 0)
   const outboxes: Outbox[] = []
   for (const [at, id] of ids.entries()) {
@@ -23,7 +30,8 @@ async function resting(ids = ['a', 'b', 'c', 'd']) {
     const poll = async () => {
       if (id === world.frozen) await new Promise(() => undefined)
       polls.push({ id, atMs: scheduler.nowMs() })
-      return { ready: world.ready, nextDueMs: null, clockMs: scheduler.nowMs() }
+      const ready = [...world.ready, ...brief.splice(0)]
+      return { ready, nextDueMs: null, clockMs: scheduler.nowMs() }
     }
     Object.assign(store.queues, { poll })
     Object.assign(store, { forgetKeys: prune })
@@ -42,7 +50,11 @@ async function resting(ids = ['a', 'b', 'c', 'd']) {
         turnTakers: () => world.takers,
         workers: {
           ...localWorkers(''),
-          open: () => ({ ...fixedRoute('none'), notify: () => void woken.push(id) }),
+          open: () => ({
+            ...fixedRoute('none'),
+            mode: () => world.mode,
+            notify: ({ count }) => void woken.push([id, count]),
+          }),
         },
       }),
     )
@@ -56,7 +68,7 @@ async function resting(ids = ['a', 'b', 'c', 'd']) {
     const gaps = [...times, scheduler.nowMs()].map((atMs, at) => atMs - (times[at - 1] ?? startMs))
     return { count: times.length, gapMs: Math.max(...gaps) }
   }
-  return { world, woken, prune, outboxes, advance, watch }
+  return { world, brief, woken, prune, outboxes, advance, watch }
 }
 
 it('polls in turns at rest, by the clock of the store', async () => {
@@ -81,20 +93,38 @@ it.each([[['a']], [['b', 'c']]])('polls twice a second if only %j take turns', a
   expect((await watch(5_000, ['a'])).gapMs).toBe(500)
 })
 
-it('wakes the workers once for a queue that it finds, and stops resting', async () => {
-  const { world, woken, advance, watch } = await resting()
-  world.ready = [head]
-  await advance(400)
-  expect(woken).toHaveLength(1)
-  await advance(1_600)
-  expect(await watch(5_000)).toMatchObject({ count: 40 })
-  expect(woken.toSorted()).toEqual(['a', 'b', 'c', 'd'])
+it.each([
+  ['slots', []],
+  ['none', [1]],
+] as const)('goes on resting after a single job, with the mode %s', async (mode, counts) => {
+  const { world, brief, woken, watch } = await resting()
+  world.mode = mode
+  brief.push(head)
+  expect(await watch(16_000)).toMatchObject({ count: 41 })
+  expect(woken.map(([, jobs]) => jobs)).toEqual(counts)
 })
 
-it('stops resting when it is woken', async () => {
+it('wakes more workers once for a queue that stays ready, and rests soon after it', async () => {
+  const { world, woken, advance, watch } = await resting()
+  world.mode = 'slots'
+  world.ready = [head]
+  await advance(2_000)
+  expect(await watch(5_000)).toMatchObject({ count: 40 })
+  expect(woken.toSorted(([one], [other]) => one.localeCompare(other))).toEqual(
+    [...'abcd'].map((id) => [id, 4]),
+  )
+  world.ready = []
+  await advance(2_600)
+  expect(await watch(16_000)).toEqual({ count: 40, gapMs: 400 })
+})
+
+it.each([
+  [1, 1],
+  [4, 3],
+])('that is woken for %i jobs polls %i times in a round', async (count, polls) => {
   const { outboxes, watch } = await resting()
-  outboxes[0]?.wake({ ...head, count: 1, isUncommitted: false })
-  expect((await watch(5_000, ['a'])).gapMs).toBe(500)
+  outboxes[0]?.wake({ ...head, count, isUncommitted: false })
+  expect(await watch(1_600, ['a'])).toMatchObject({ count: polls })
 })
 
 it('deletes old records on one resting node a minute', async () => {

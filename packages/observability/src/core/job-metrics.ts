@@ -32,7 +32,7 @@ export const jobMetrics: readonly Metric[] = perPart(['application'], jobsOf, [
     name: 'nodosum_jobs',
     type: 'gauge',
     aggregator: 'store',
-    help: `Jobs in this node's store: waiting, delayed, running, retrying or dead. Counted in the background, less often in a large store. ${sharedStoreNote}`,
+    help: `Jobs in this node's store: waiting, delayed, running, retrying or dead. Counted in the background, less often in a large store or cluster. ${sharedStoreNote}`,
     labels: ['state'],
     samples: ({ waiting, delayed, running, retrying, dead }) =>
       by('state', { waiting, delayed, running, retrying, dead }),
