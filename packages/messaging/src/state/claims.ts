@@ -2,6 +2,7 @@ import { type NodeId, NodosumError, type TimerHandle } from '@nodosum/kernel'
 import { sleep, within } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node/internal'
 import { rendezvousOwner } from '../routing/rendezvous.ts'
+import { Bequest } from './bequest.ts'
 import { ClaimProgress, PullPace } from './claim-progress.ts'
 import type { EntryTable } from './entry-table.ts'
 import type { Handover } from './handover.ts'
@@ -29,10 +30,14 @@ const retryMaxMs = 500
 const quietMaxMs = 1_000
 /** A pull of this many pages is finished even if the members change. */
 const shortPullPages = 2
+/** How long a draining node stays for peers that have yet to pull. Once it has left, each of them asks all others. */
+const heirsMs = 2_000
 
 interface Claim {
   readonly stamp: number
   view: readonly NodeId[]
+  /** The draining nodes that have all the keys which this node gains. Null if every peer must be asked. */
+  leavers: readonly NodeId[] | null
   /** Set when a peer's claim with the same view runs alongside. */
   isShared: boolean
   /** Null until every peer has granted the claim. */
@@ -64,6 +69,8 @@ interface ClaimsDependencies {
   readonly handover: Handover
   checkAbsence(): void
   checkPeerView(view: readonly string[]): void
+  /** Called when this node must claim its keys again, and `ensure` is due. */
+  suspended(): void
   /** Called when more keys may have become usable. */
   claimed(): void
 }
@@ -72,9 +79,12 @@ interface ClaimsDependencies {
  * Decides which keys this node may use. A node claims the keys that it owns in its own view by taking them
  * from every peer, so views need not agree. Claims run one at a time (Ricart and Agrawala, 1981); otherwise
  * one could miss an entry that is in flight to another. Claims with the same view take different keys, so
- * they run together. See decision 0063.
+ * they run together. The keys of a draining node are claimed from that node alone, if its `Bequest` covers them.
+ * See decision 0063.
  */
 export class Claims {
+  /** Whether `checkNewPeers` has to be called again. */
+  hasUncheckedPeers = false
   readonly #deps: ClaimsDependencies
   readonly #self: NodeId
   /** Bounded by the member list. */
@@ -84,6 +94,12 @@ export class Claims {
   /** No peer holds a key that this node owns among these nodes, except for those in `#busy`. */
   #held: readonly NodeId[] | null = null
   #busy = new Map<string, NodeId>()
+  /** Whether the last completed claim has asked only draining nodes, which then also have the keys in `#busy`. */
+  #wasCovered = false
+  /** What `#held` was when the first peer began to take all keys. */
+  #bequest: Bequest | null = null
+  /** When this node ceased to own keys. Null while it owns some. */
+  #leavingMs: number | null = null
   #claim: Claim | null = null
   #clock = 0
   #completed = 0
@@ -110,6 +126,16 @@ export class Claims {
     return [...this.#records].some(([, { pull }]) => pull !== null && nowMs < pull.untilMs)
   }
 
+  /** Whether this node is draining, and a peer has yet to take over its share of the keys, even if it has no entries. */
+  get awaitsHeirs(): boolean {
+    const { peers, host } = this.#deps
+    const bequest = this.#ownKeys()
+    if (bequest === null || this.#leavingMs === null) return false
+    if (host.environment.scheduler.nowMs() - this.#leavingMs >= heirsMs) return false
+    const { candidates, holders } = peers
+    return candidates.some((node) => !bequest.hasHeir(node) && holders.includes(node))
+  }
+
   /** The number of sent values that the peers' next pulls may still confirm. */
   get inFlight(): number {
     return [...this.#records.values()].reduce((sum, { pull }) => sum + (pull?.sent ?? 0), 0)
@@ -129,7 +155,7 @@ export class Claims {
     if (!claim?.pulling || claim.isOutdated || this.#isInDoubt) return false
     if (rendezvousOwner(key, claim.view) !== this.#self || !claim.pulling.request(key)) return false
     // A node that was left out must learn of this use, even if the claim fails later.
-    this.#completed = claim.stamp
+    if (claim.leavers === null) this.#completed = claim.stamp
     return true
   }
 
@@ -145,7 +171,10 @@ export class Claims {
   }
 
   viewChanged(): void {
-    const { peers } = this.#deps
+    const { peers, host } = this.#deps
+    if (peers.candidates.includes(this.#self)) this.#leavingMs = null
+    else this.#leavingMs ??= host.environment.scheduler.nowMs()
+    if (this.#held !== null) this.#hold(this.#held)
     for (const [node, record] of this.#records) {
       if (!peers.isKnown([node, record.boot])) this.#records.delete(node)
       else if (peers.isAbsent(node)) record.pull = null
@@ -161,19 +190,23 @@ export class Claims {
    * sides of a partition gain no keys when they meet, so neither would start a claim and find out.
    */
   checkNewPeers(): void {
+    this.hasUncheckedPeers = false
     if (!this.#hasPulled || this.#isClosed) return
     for (const peer of this.#deps.peers.others()) {
       const [node, boot] = peer
-      if (this.#records.get(node)?.boot !== boot && !this.#checking.has(node))
-        void this.#check(peer)
+      if (this.#records.get(node)?.boot === boot) continue
+      this.hasUncheckedPeers = true
+      if (!this.#checking.has(node)) void this.#check(peer)
     }
   }
 
   /** Suspends all keys until the peers have confirmed that none claimed them without this node. */
   suspend(): void {
     this.#held = null
+    this.#bequest = null
     this.#deps.handover.reservations.clear()
     if (this.#claim !== null) this.#claim.isOutdated = true
+    this.#deps.suspended()
   }
 
   /** Like `suspend`, and no value moves until then. */
@@ -210,6 +243,7 @@ export class Claims {
     this.#deps.checkAbsence()
     if (request.type !== 'pull') return await this.#onPrepare(request, from)
     const page = this.#onPull(request, from)
+    if (page.isLast) this.#deps.host.environment.idleWatch.notify()
     return { ...page, values: await this.#deps.handover.declared(page.values) }
   }
 
@@ -237,8 +271,38 @@ export class Claims {
     return (
       this.#held === null ||
       this.#busy.size > 0 ||
-      this.#held.some((node) => !candidates.includes(node))
+      (this.#held !== candidates && this.#held.some((node) => !candidates.includes(node)))
     )
+  }
+
+  /** Keeps the directory's own list where it can, so that a comparison of identities settles most questions. */
+  #hold(view: readonly NodeId[]): void {
+    const { candidates } = this.#deps.peers
+    this.#held = isSameView(view, candidates) ? candidates : view
+  }
+
+  /** Returns the nodes whose keys this node lacks, if all of them are draining. */
+  #leavers(): NodeId[] | null {
+    if (this.#held === null || (this.#busy.size > 0 && !this.#wasCovered)) return null
+    const { candidates, holders } = this.#deps.peers
+    const gone = this.#held.filter((node) => !candidates.includes(node))
+    const nodes = [...new Set([...gone, ...this.#busy.values()])]
+    return nodes.every((node) => holders.includes(node) && !candidates.includes(node))
+      ? nodes
+      : null
+  }
+
+  /** Returns null unless this node can vouch that no peer has its keys, other than those that it has given them to. */
+  #ownKeys(): Bequest | null {
+    return this.#bequest ?? (this.#held && this.#busy.size === 0 ? new Bequest(this.#held) : null)
+  }
+
+  #covers(peer: NodeId, { view, leavers }: Prepare | Pull): boolean {
+    return Boolean(view && leavers && this.#ownKeys()?.covers(peer, view, leavers))
+  }
+
+  #askedFor({ leavers }: Claim): Peer[] {
+    return this.#deps.peers.others(leavers ?? undefined)
   }
 
   #schedule(delayMs: number): void {
@@ -258,6 +322,7 @@ export class Claims {
     const claim: Claim = {
       stamp: this.#clock,
       view: this.#deps.peers.candidates,
+      leavers: this.#leavers(),
       isShared: false,
       pulling: null,
       isVoid: false,
@@ -274,8 +339,8 @@ export class Claims {
     this.#claim = null
     // In a mass start, every node would otherwise ask every other again for each member that appears.
     const { membership, environment } = this.#deps.host
-    this.#quietUntilMs =
-      environment.scheduler.nowMs() + Math.min(membership.members().length ** 2 / 4, quietMaxMs)
+    const quietMs = Math.min(membership.members().length ** 2 / 4, quietMaxMs)
+    if (claim.leavers === null) this.#quietUntilMs = environment.scheduler.nowMs() + quietMs
     this.#schedule(this.#retryMs)
     this.#retryMs = Math.min(1.5 * this.#retryMs, retryMaxMs)
     this.#deps.claimed()
@@ -287,29 +352,32 @@ export class Claims {
     if (!this.#hasPulled) await this.#probe(claim)
     const granted = new Set<string>()
     // Members may appear meanwhile. Nothing is awaited between the last check and `pulling`.
-    for (let rest = peers.others(); rest.length > 0;) {
+    for (let rest = this.#askedFor(claim); rest.length > 0;) {
       await Promise.all(rest.map((peer) => this.#prepare(claim, peer)))
       for (const [, boot] of rest) granted.add(boot)
-      rest = peers.others().filter(([, boot]) => !granted.has(boot))
+      rest = this.#askedFor(claim).filter(([, boot]) => !granted.has(boot))
     }
     this.#deps.checkAbsence()
     if (!this.#isNeeded()) return
-    if (claim.isShared && !isSameView(claim.view, peers.candidates)) return
+    if ((claim.isShared || claim.leavers) && !isSameView(claim.view, peers.candidates)) return
+    if (claim.leavers !== null && !isSameView(claim.leavers, this.#leavers() ?? [])) return
     if (!claim.isOutdated) this.#checkWitnesses(granted)
-    const progress = new ClaimProgress(peers.others().map(([node]) => node))
+    const asked = this.#askedFor(claim)
+    const progress = new ClaimProgress(asked.map(([node]) => node))
     claim.view = peers.candidates
     claim.pulling = progress
+    this.#bequest = null
     this.#hasPulled = true
     // Wait for all, because no page may be in flight when the next claim starts.
-    const pulls = await Promise.allSettled(
-      peers.others().map((peer) => this.#pull(claim, peer, progress)),
-    )
+    const pulls = await Promise.allSettled(asked.map((peer) => this.#pull(claim, peer, progress)))
     for (const pull of pulls) if (pull.status === 'rejected') throw pull.reason
     this.#deps.checkAbsence()
     if (claim.isOutdated) return
-    this.#held = claim.view
+    this.#hold(claim.view)
     this.#busy = progress.busy
-    this.#completed = claim.stamp
+    this.#wasCovered = claim.leavers !== null
+    // Peers that a covered claim has not asked have lost no key to it.
+    if (!this.#wasCovered) this.#completed = claim.stamp
     this.#isInDoubt = false
   }
 
@@ -348,16 +416,13 @@ export class Claims {
     const { peers } = this.#deps
     const [node, boot] = peer
     while (this.#claim === claim) {
-      const reply = parsePermission(
-        await peers.request(
-          peer,
-          { ...this.#prepareOf(claim), view: claim.view },
-          prepareTimeoutMs,
-        ),
-      )
+      const { view, leavers } = claim
+      const request = { ...this.#prepareOf(claim), view, ...(leavers && { leavers }) }
+      const reply = parsePermission(await peers.request(peer, request, prepareTimeoutMs))
       if (reply.answer === 'wait') continue
       if (reply.answer !== 'granted' || reply.boot !== boot) throw viewsDiffer(node)
       if (reply.isShared) claim.isShared = true
+      if (!reply.isCovered) claim.leavers = null
       this.#account(peer, reply.completed)
       // Two nodes that join at once learn of each other here.
       for (const other of reply.peers as readonly Peer[]) {
@@ -377,6 +442,7 @@ export class Claims {
       stamp: claim.stamp,
       view: claim.view,
       bytesMax,
+      ...(claim.leavers && { leavers: claim.leavers }),
     }
     const pace = new PullPace(host.environment.scheduler)
     let stored = 0
@@ -403,13 +469,15 @@ export class Claims {
     }
   }
 
-  async #onPrepare({ boot, stamp, completed, view }: Prepare, from: NodeId): Promise<Permission> {
+  async #onPrepare(prepare: Prepare, from: NodeId): Promise<Permission> {
+    const { boot, stamp, completed, view } = prepare
     const { peers, host } = this.#deps
     const reply = (answer: Permission['answer']): Permission => ({
       answer,
       boot: host.environment.bootId,
       completed: this.#completed,
       peers: answer === 'granted' ? peers.others() : [],
+      ...(this.#covers(from, prepare) && { isCovered: true }),
     })
     if (!this.#isHolder([from, boot]) || !peers.candidates.includes(from)) return reply('unknown')
     this.#clock = Math.max(this.#clock, stamp)
@@ -432,9 +500,13 @@ export class Claims {
     const own = this.#claim
     if (!this.#isHolder([from, boot]) || (own?.pulling && !isSameView(view, own.view)))
       throw viewsDiffer(from)
+    if (pull.leavers !== undefined && !this.#covers(from, pull)) throw viewsDiffer(from)
     // Every key of the peer ranks it above this node, provided that its view includes this node.
-    if (!view.includes(this.#self)) this.#held = null
-    else if (this.#held?.includes(from) === false) this.#held = [...this.#held, from]
+    if (!view.includes(this.#self)) {
+      this.#bequest = this.#ownKeys()
+      this.#held = null
+    } else if (this.#held?.includes(from) === false) this.#hold([...this.#held, from])
+    this.#bequest?.pulled(from, view)
     const record = this.#recordOf([from, boot])
     if (record.pull?.stamp !== stamp) this.#deps.checkPeerView(view)
     const cursor = record.pull?.stamp === stamp ? record.pull.cursor : this.#deps.handover.cursor()
@@ -478,7 +550,9 @@ export class Claims {
 }
 
 function isSameView(one: readonly string[], other: readonly string[]): boolean {
-  return one.length === other.length && one.every((node) => other.includes(node))
+  if (one.length !== other.length) return false
+  // The directory sorts its lists.
+  return one.every((node, at) => node === other[at] || other.includes(node))
 }
 
 function viewsDiffer(node: NodeId): NodosumError {

@@ -9,6 +9,8 @@ export interface Prepare {
   readonly completed: number
   /** The view with which the sender intends to pull. Absent if it only probes. */
   readonly view?: readonly string[]
+  /** The draining nodes from which alone the sender would like to pull. */
+  readonly leavers?: readonly string[]
 }
 
 export interface Permission {
@@ -20,6 +22,8 @@ export interface Permission {
   readonly peers: readonly (readonly [string, string])[]
   /** The receiver's own claim has the same view and runs alongside, so neither may change its view. */
   readonly isShared?: boolean
+  /** No node outside `leavers` has a key that the sender gains from the receiver. */
+  readonly isCovered?: boolean
 }
 
 /** Takes the next page of the keys that the sender owns among `view`. */
@@ -38,6 +42,8 @@ export interface Pull {
   readonly isAbandoned?: boolean
   /** Asks for a smaller page. Wanted keys do not count. */
   readonly keysMax?: number
+  /** The sender pulls from these nodes alone. The receiver refuses if that no longer covers the sender's keys. */
+  readonly leavers?: readonly string[]
 }
 
 /** The time is only sent for a state with `ttlMs`. */
@@ -113,7 +119,7 @@ function parse<Message>(payload: unknown, fields: Record<keyof Message, Check>):
 }
 
 export function parseRequest(payload: unknown): Prepare | Pull {
-  const common = { boot: isText, stamp: isCount }
+  const common = { boot: isText, stamp: isCount, leavers: optional(listOf(isText)) }
   return (payload as Partial<Pull> | null)?.type === 'pull'
     ? parse<Pull>(payload, {
         type: isText,
@@ -157,6 +163,7 @@ export function parsePermission(payload: unknown): Permission {
     completed: isCount,
     peers,
     isShared: optional(isFlag),
+    isCovered: optional(isFlag),
   })
 }
 

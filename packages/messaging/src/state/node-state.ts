@@ -1,4 +1,11 @@
-import type { Clock, HealthProblem, Logger, NodeId, TimerHandle } from '@nodosum/kernel'
+import {
+  afterCoarse,
+  type Clock,
+  type HealthProblem,
+  type Logger,
+  type NodeId,
+  type TimerHandle,
+} from '@nodosum/kernel'
 import { errorFields, LogThrottle, type TableSizes } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node/internal'
 import { checkFunction } from '@nodosum/kernel/options/internal'
@@ -29,7 +36,10 @@ import type {
 import { ValueSource } from './value-source.ts'
 
 const defaultEntriesMax = 100_000
-const tickMs = 200
+/** A pause of the process shows as a gap between ticks. Whole seconds use the node's shared timer, and add no wake-up. */
+const tickMs = 1_000
+/** While calls wait, or expired entries remain. */
+const busyTickMs = 200
 /** Bounds the time for which the removal of expired entries blocks the event loop. */
 const sweepMax = 5_000
 /** How long `close` waits without progress of the handover. A drain has its own deadline. */
@@ -59,7 +69,8 @@ export class NodeState implements OpenState {
   readonly #staleness: Staleness
   readonly #calls: KeyCalls
   readonly #loans: Loans
-  #timer: TimerHandle
+  #timer: TimerHandle | null = null
+  #isTickSoon = false
   #isClosed = false
 
   constructor(definition: object, options: KeyedStateOptions<unknown>, host: StateHost) {
@@ -83,6 +94,7 @@ export class NodeState implements OpenState {
       handover,
       checkAbsence,
       checkPeerView: (view) => this.#staleness.checkPeerView(view),
+      suspended: () => this.review(),
       claimed: () => {
         this.#calls.review()
         idleWatch.notify()
@@ -133,7 +145,7 @@ export class NodeState implements OpenState {
         ? this.#loans.handle(loan, from as NodeId)
         : claims.handle(payload, from as NodeId)
     })
-    this.#timer = scheduler.after(0, () => this.#tick())
+    this.review()
   }
 
   use<R>(
@@ -214,6 +226,7 @@ export class NodeState implements OpenState {
     if (!candidates.some((node) => node !== self && holders.includes(node))) return false
     return (
       this.#claims.isTransferring ||
+      this.#claims.awaitsHeirs ||
       this.#handover.reservations.size > 0 ||
       (this.#handover.bytesMax > 0 ? this.#table.size : this.#table.locked) > 0
     )
@@ -223,6 +236,7 @@ export class NodeState implements OpenState {
     this.#staleness.checkAbsence()
     this.#staleness.memberChanged(member)
     this.#checkView()
+    this.review()
   }
 
   stats(): StateStats {
@@ -253,7 +267,7 @@ export class NodeState implements OpenState {
 
   close(): void {
     this.#isClosed = true
-    this.#timer.cancel()
+    this.#timer?.cancel()
     this.#claims.close()
     this.#calls.close()
     this.aborts.close()
@@ -274,16 +288,29 @@ export class NodeState implements OpenState {
     if (this.#staleness.checkView()) inRootContext(() => this.#claims.viewChanged())
   }
 
+  /** Deferred, so that the changes of one turn share a tick, and no callback runs inside membership's listeners. */
+  review(): void {
+    if (this.#isTickSoon || this.#isClosed) return
+    this.#isTickSoon = true
+    this.#timer?.cancel()
+    this.#timer = inRootContext(() => this.#host.environment.scheduler.after(0, () => this.#tick()))
+  }
+
+  /** Without waiting calls or a change of members, its cost depends on neither the peers nor the entries. */
   #tick(): void {
     const { environment, pauseMs } = this.#host
-    this.#timer = environment.scheduler.after(Math.min(tickMs, pauseMs / 4), () => this.#tick())
     this.#staleness.checkAbsence()
     this.#checkView()
-    this.#claims.checkNewPeers()
+    if (this.#claims.hasUncheckedPeers) this.#claims.checkNewPeers()
+    const isSwept = this.#table.sweep(sweepMax) < sweepMax
+    const isQuiet = isSwept && this.#calls.waiting === 0 && !this.#claims.hasUncheckedPeers
+    const delayMs = Math.min(isQuiet ? tickMs : busyTickMs, pauseMs / 3)
+    this.#timer?.cancel()
+    this.#timer = afterCoarse(environment.scheduler, delayMs, () => this.#tick())
+    this.#isTickSoon = false
     this.#claims.ensure()
     this.#calls.review()
     this.#loans.review()
-    this.#table.sweep(sweepMax)
   }
 }
 

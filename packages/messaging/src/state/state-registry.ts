@@ -69,12 +69,16 @@ export class StateRegistry implements Guest {
   }
 
   memberChanged(news: MemberNews): void {
-    if (news.kind !== 'changed') return
-    for (const state of this.#states.values()) state.memberChanged(news.member)
+    for (const state of this.#states.values()) {
+      if (news.kind === 'changed') state.memberChanged(news.member)
+      else state.review()
+    }
   }
 
   /** The next owners pull the entries when they learn of the drain. */
-  drain(): void {}
+  drain(): void {
+    for (const state of this.#states.values()) state.review()
+  }
 
   stats(): Record<string, StateStats> {
     return Object.fromEntries([...this.#states].map(([id, state]) => [id, state.stats()]))

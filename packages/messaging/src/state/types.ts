@@ -146,6 +146,8 @@ export interface OpenState extends KeyGate {
   /** Whether leaving now would abandon a running callback, or entries that a peer can take. */
   readonly isBusy: boolean
   memberChanged(member: StateMember): void
+  /** Call when the owners may have changed in another way. */
+  review(): void
   stats(): StateStats
   problems(): HealthProblem[]
   countTables(tables: TableSizes): void

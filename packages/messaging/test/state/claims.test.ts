@@ -28,6 +28,7 @@ class Claimant extends FakeHost {
   readonly checkAbsence = vi.fn()
   readonly claimed = vi.fn()
   readonly checkPeerView = (): void => {}
+  readonly suspended = (): void => {}
   readonly claims: Claims = new Claims(this)
   readonly sent: ((Prepare | Pull) & { to: string })[] = []
   readonly #scripts = new Map<string, (Reply | Error | Promise<Reply>)[]>()
@@ -350,6 +351,7 @@ describe('the claim of a peer', () => {
       stamp: 6,
       completed: 1,
       view: ['b'],
+      leavers: ['a'],
     })
   })
 
@@ -568,6 +570,99 @@ describe('a node that may have been away', () => {
     node.checkAbsence.mockImplementationOnce(() => node.claims.reset())
     await finish()
     expect(node.holds()).toBe(false)
+  })
+})
+
+describe('a claim of the keys of a draining peer', () => {
+  const covered = { isCovered: true }
+  const gained = keyRanking('a', 'b', 'c', 'd')
+
+  it('asks that peer alone, and does not count as a claim without the others', async () => {
+    const node = await owner('a', 'b', 'c', 'd')
+    node.script('prepare a', covered)
+    await node.change('a', 'draining')
+    expect(node.requests).toEqual(['prepare a', 'pull a'])
+    expect(node.holds(gained)).toBe(true)
+    expect(await node.prepareFrom('c')).toMatchObject({ completed: 1 })
+  })
+
+  it('returns to that peer alone for a key that is still in use', async () => {
+    const node = await owner('a', 'b', 'c', 'd')
+    node.script('prepare a', covered, covered)
+    node.script('pull a', { busy: [gained] })
+    await node.change('a', 'draining')
+    expect(node.holds(gained)).toBe(false)
+    await node.pass(10)
+    expect(node.requests).toEqual(['prepare a', 'pull a', 'prepare a', 'pull a'])
+    expect(node.holds(gained)).toBe(true)
+  })
+
+  it.each<[string, (node: Claimant) => unknown]>([
+    ['the peer does not vouch for them', (node) => node.script('prepare a')],
+    ['another owner has failed', (node) => node.set('c', 'failed')],
+    ['this node may have been away', (node) => node.claims.suspend()],
+  ])('asks every peer if %s', async (_, prepare) => {
+    const node = await owner('a', 'b', 'c', 'd')
+    node.script('prepare a', covered)
+    prepare(node)
+    await node.change('a', 'draining')
+    expect(node.sent.filter(({ type, to }) => type === 'pull' && to === 'd')).toEqual([
+      expect.not.objectContaining({ leavers: ['a'] }),
+    ])
+  })
+
+  it('starts over if another peer takes all keys of this node meanwhile', async () => {
+    const node = await owner('a', 'b', 'c', 'd')
+    const grant = node.delay('prepare a')
+    await node.change('a', 'draining')
+    await node.pullFrom('c', { view: ['c', 'd'] })
+    await grant(covered)
+    expect([node.requests, node.holds(gained)]).toEqual([['prepare a'], false])
+  })
+})
+
+describe('a draining node', () => {
+  const rest = { view: ['a', 'c'], leavers: ['b'] }
+
+  async function draining(): Promise<Claimant> {
+    const node = await owner('a', 'b', 'c')
+    await node.change('b', 'draining')
+    return node
+  }
+
+  it('vouches for its keys to each heir, and stays until all have pulled', async () => {
+    const node = await draining()
+    for (const heir of ['a', 'c']) {
+      expect(node.claims.awaitsHeirs).toBe(true)
+      expect(await node.prepareFrom(heir, rest)).toMatchObject({ isCovered: true })
+      await node.pullFrom(heir, rest)
+    }
+    expect(node.claims.awaitsHeirs).toBe(false)
+  })
+
+  it('stays for a silent heir for two seconds', async () => {
+    const node = await draining()
+    await node.pass(1_999)
+    expect(node.claims.awaitsHeirs).toBe(true)
+    await node.pass(1)
+    expect(node.claims.awaitsHeirs).toBe(false)
+  })
+
+  it.each<[string, (node: Claimant) => unknown, Partial<typeof rest>?]>([
+    ['it may have been away', (node) => node.claims.suspend()],
+    ['an heir has pulled without knowing the peer', (node) => node.pullFrom('c', { view: ['c'] })],
+    ['the peer leaves out a node that had some', () => undefined, { view: ['a'] }],
+    [
+      'the peer leaves out an heir',
+      (node) => node.pullFrom('c', rest),
+      { view: ['a'], leavers: ['b', 'c'] },
+    ],
+  ])('neither vouches for its keys nor gives them on trust if %s', async (_, prepare, changes) => {
+    const node = await draining()
+    await prepare(node)
+    const request = { ...rest, ...changes }
+    expect(await node.prepareFrom('a', request)).not.toHaveProperty('isCovered')
+    await expect(node.pullFrom('a', request)).rejects.toMatchObject(unavailable)
   })
 })
 

@@ -69,6 +69,7 @@ export class FakeHost {
         directory,
         drain: { owners: directory.candidates },
         access: null,
+        idleWatch: { notify: () => undefined },
         messageBytesMax: 100,
         scheduler: {
           nowMs: () => scheduler.nowMs(),
