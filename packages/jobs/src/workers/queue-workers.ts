@@ -18,8 +18,8 @@ const fallbacksMax = 8
  * then need fewer statements per job (benchmark `postgres-jobs`).
  */
 const burst = { jobs: 32, pauseMs: 20 }
-/** A node with a free slot has this long to begin its own claim for a single job, before it wakes another. */
-const ownClaimMs = 5
+/** A node with a free slot has this long to begin its own claim for a single job, before it wakes another. A CPU limit can stall it. */
+const ownClaimMs = 20
 
 export interface QueueWorkersDependencies
   extends Pick<Host, 'self' | 'directory' | 'scheduler' | 'random' | 'channel'> {
