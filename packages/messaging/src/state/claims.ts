@@ -240,6 +240,15 @@ export class Claims {
     // A node without the right is never granted a claim, but could pull without one.
     const denial = request.type === 'pull' && this.#deps.peers.denial(from)
     if (denial) throw denial
+    const own = this.#claim
+    // A claim from draining nodes is brief, and has not asked this peer for its turn.
+    if (
+      request.type === 'pull' &&
+      own?.leavers &&
+      own.pulling &&
+      !isSameView(request.view, own.view)
+    )
+      await within(this.#deps.host.environment.scheduler, deferMs, own.ended)
     this.#deps.checkAbsence()
     if (request.type !== 'pull') return await this.#onPrepare(request, from)
     const page = this.#onPull(request, from)

@@ -611,6 +611,16 @@ describe('a claim of the keys of a draining peer', () => {
     ])
   })
 
+  it('lets the pull of a peer with another view wait for its end', async () => {
+    const node = await owner('a', 'b', 'c', 'd')
+    node.script('prepare a', covered)
+    const finish = node.delay('pull a')
+    await node.change('a', 'draining')
+    const page = node.pullFrom('c', { view: ['a', 'b', 'c', 'd'] })
+    await finish()
+    expect(await page).toMatchObject({ isLast: true })
+  })
+
   it('starts over if another peer takes all keys of this node meanwhile', async () => {
     const node = await owner('a', 'b', 'c', 'd')
     const grant = node.delay('prepare a')
