@@ -121,6 +121,12 @@ export const calls: readonly Mistake[] = [
     make: () => inMemory(async (a) => closeOnSignals(a, { server: express() as never })),
   },
   {
+    mistake: 'a deadline from the environment, as text',
+    code: 'ERR_NODOSUM_CONFIG_INVALID',
+    says: ['closeOnSignals(node, options)', 'deadlineMs takes a number of milliseconds'],
+    make: () => inMemory(async (a) => closeOnSignals(a, { deadlineMs: '20000' as never })),
+  },
+  {
     mistake: 'changing the port of a running node',
     code: 'ERR_NODOSUM_CONFIG_INVALID',
     says: ['listen.port: needs a restart', 'restart the node'],

@@ -46,3 +46,9 @@ it('a program keeps its own use of SIGUSR2, and Ctrl-C says that it waits', pati
   child.kill('SIGINT')
   expect(await closed).toEqual([null, 'SIGINT'])
 })
+
+it('the process ends after the deadline even if the node never closes', patiently, async () => {
+  const { child, closed } = await start('stuck close')
+  child.kill('SIGTERM')
+  expect(await closed).toEqual([null, 'SIGTERM'])
+})

@@ -1,8 +1,10 @@
 import { constants } from 'node:os'
 import { types } from 'node:util'
 import { isNodosumError, NodosumError, silentLogger } from '@nodosum/kernel'
+import { within } from '@nodosum/kernel/internal'
 import { systemScheduler } from '@nodosum/kernel/node'
-import { described } from '@nodosum/kernel/options/internal'
+import { checkCallOptions, described } from '@nodosum/kernel/options/internal'
+import { drainDeadlineMsDefault } from '@nodosum/messaging/internal'
 import {
   type ClosableApplication,
   closeServer,
@@ -10,7 +12,7 @@ import {
   isServer,
   serverForms,
 } from '../lifecycle/close-server.ts'
-import { type DrainOptions, signalledNodes } from '../lifecycle/drain.ts'
+import { type DrainOptions, drainOptions, signalledNodes } from '../lifecycle/drain.ts'
 import { isNextServer, NextServer, warnOfUnknownNextServer } from '../lifecycle/next-server.ts'
 import type { Node } from './node.ts'
 
@@ -19,10 +21,13 @@ const signals = ['SIGTERM', 'SIGINT'] as const
 /** The OS ignores unhandled signals for PID 1, such as a container's main process. */
 const isPid1 = process.pid === 1
 
+/** The time after the drain's deadline for close hooks, and for closing the node. */
+const closingMs = 10_000
+
 /**
  * Drains and closes the node on SIGTERM or SIGINT, then re-raises the signal. As PID 1 it exits with 143 or
- * 130 instead. A second signal exits immediately. If the process has other listeners for the signal, exiting
- * is left to them. SIGUSR2, which nodemon sends, also drains the node unless it has another listener.
+ * 130 instead. A second signal exits immediately, and so does the process 10 s after the drain's deadline.
+ * If the process has other listeners for the signal, exiting is left to them. SIGUSR2, which nodemon sends, also drains the node unless it has another listener.
  *
  * After a fatal failure of the node, it closes the server, and the process exits with 1 within 5 s.
  *
@@ -32,7 +37,7 @@ const isPid1 = process.pid === 1
  * @param options passed to `node.drain`. With `server`, the HTTP server closes first, without losing a
  * request, and the application's close hooks run last
  * @returns a function that removes the signal handlers, and cancels the exit after a failure
- * @throws `CONFIG_INVALID` if `node` is not a node, for example if `createNode` was not awaited
+ * @throws `CONFIG_INVALID` if `node` is not a node, for example if `createNode` was not awaited, or a time is invalid
  */
 export function closeOnSignals(node: Node, options: DrainOptions = {}): () => void {
   if (typeof (node as Partial<Node> | undefined)?.drain !== 'function') {
@@ -40,11 +45,13 @@ export function closeOnSignals(node: Node, options: DrainOptions = {}): () => vo
     const message = `closeOnSignals(node) takes a node, not ${given}`
     throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
   }
-  const { deadlineMs, server, noticeMs } = options
+  const { server, noticeMs } = options
+  const deadlineMs = options.deadlineMs ?? drainDeadlineMsDefault
   if (server !== undefined && !isServer(server)) {
     const message = `closeOnSignals(node, { server }) takes ${serverForms}, not ${described(server)}`
     throw new NodosumError('ERR_NODOSUM_CONFIG_INVALID', message)
   }
+  checkCallOptions('closeOnSignals(node, options)', { deadlineMs, noticeMs }, drainOptions)
   const next = isNextServer() ? new NextServer(signals) : null
   if (next === null && server === undefined) warnOfUnknownNextServer()
   let started = false
@@ -55,12 +62,12 @@ export function closeOnSignals(node: Node, options: DrainOptions = {}): () => vo
     // PM2 also sends SIGINT, and its logs must stay JSON.
     if (signal === 'SIGINT' && process.stderr.isTTY)
       process.stderr.write(`\nDraining ${node.id}; press Ctrl-C again to stop waiting\n`)
-    node
-      .drain({ deadlineMs: deadlineMs ?? 30_000, server: server ?? next?.server, noticeMs })
+    const closed = node
+      .drain({ deadlineMs, server: server ?? next?.server, noticeMs })
       .catch(() => undefined)
       .then(() => node.close())
       .catch(() => undefined)
-      .finally(() => finish(signal))
+    void within(systemScheduler(), deadlineMs + closingMs, closed).then(() => finish(signal))
   }
   // A repeated SIGUSR2 does not cut the drain short, because nodemon may send two for one restart.
   const releaseRestart = isPid1 ? null : onRestartSignal((signal) => started || handler(signal))

@@ -5,7 +5,6 @@ import { callListener, errorFields } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node/internal'
 import {
   type CallOptions,
-  callDuration,
   callSignal,
   checkCallOptions,
   checkFunction,
@@ -44,8 +43,7 @@ import {
   compareConfigurations,
   labelOf,
 } from '../config/shared-configuration.ts'
-import { isServer, serverForms } from '../lifecycle/close-server.ts'
-import type { DrainOptions } from '../lifecycle/drain.ts'
+import { type DrainOptions, drainOptions } from '../lifecycle/drain.ts'
 import { DrainControl } from '../lifecycle/drain-control.ts'
 import type { Layers } from '../wiring/wire-layers.ts'
 import { ChangeFeeds } from './change-feed.ts'
@@ -53,11 +51,6 @@ import { healthOf } from './health.ts'
 import { type Metrics, metricsOf, type Streams } from './metrics.ts'
 import type { Absence, Application, CloseReason, Node } from './node.ts'
 
-const drainOptions: CallOptions = new Map([
-  ['deadlineMs', callDuration(0)],
-  ['noticeMs', callDuration(0)],
-  ['server', { takes: serverForms, accepts: isServer }],
-])
 const signalOptions: CallOptions = new Map([['signal', callSignal]])
 
 type LockOptions = Parameters<Node['lock']>[1]

@@ -1,5 +1,6 @@
 import type { Logger } from '@nodosum/kernel'
 import { errorFields } from '@nodosum/kernel/internal'
+import { type CallOptions, callDuration } from '@nodosum/kernel/options/internal'
 import type { DrainReport } from '@nodosum/messaging'
 import { drainDeadlineMsDefault } from '@nodosum/messaging/internal'
 import type { NodeConfig } from '../config/node-options.ts'
@@ -8,7 +9,9 @@ import { type CloseHookLayers, runCloseHooks } from './close-hooks.ts'
 import {
   type ClosableApplication,
   closeServer,
+  isServer,
   keepsPortOpen,
+  serverForms,
   type WebServer,
 } from './close-server.ts'
 
@@ -30,6 +33,12 @@ export interface DrainOptions {
    */
   readonly noticeMs?: number | undefined
 }
+
+export const drainOptions: CallOptions = new Map([
+  ['deadlineMs', callDuration(0)],
+  ['noticeMs', callDuration(0)],
+  ['server', { takes: serverForms, accepts: isServer }],
+])
 
 const defaultNoticeMs = 5_000
 

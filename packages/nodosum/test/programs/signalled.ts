@@ -12,7 +12,8 @@ node.drain = (options) => {
 }
 process.stderr.isTTY = true
 if (mode === 'own listener') process.on('SIGUSR2', () => setImmediate(print, 'logs reopened'))
-closeOnSignals(node)
+if (mode === 'stuck close') node.close = () => new Promise(() => undefined)
+closeOnSignals(node, mode === 'stuck close' ? { deadlineMs: 1 } : {})
 const work = node.application('work')
 work.onRequest(async () => {
   print('working')
