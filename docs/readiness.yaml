@@ -965,6 +965,7 @@ requirements:
       - tests/state/messages.test.ts
       - tests/state/large-handover.test.ts
       - tests/state/only-copy.test.ts
+      - tests/state/unload.test.ts
       - tests/state/drain-report.test.ts
       - packages/adapters/test/rate-limit.test.ts
       - packages/adapters/test/rate-limit-processes.test.ts

@@ -78,6 +78,7 @@ export async function startCounters({
   const settings: KeyedStateOptions<number> = {
     load: async (key) => (source === 'handover' ? 0 : read(key)),
     handover: source === 'database' ? undefined : z.number(),
+    onThrow: 'reload',
   }
   const state = keyedState(settings)
   const handle = async (

@@ -13,7 +13,7 @@ async function start(
   const open = (id: string, handover: typeof schema) => {
     const local = cluster
       .node(id)
-      .state('shop', keyedState<unknown>({ load: async () => null, handover }))
+      .state('shop', keyedState<unknown>({ load: async () => null, handover, onThrow: 'reload' }))
     cluster
       .node(id)
       .application('shop')

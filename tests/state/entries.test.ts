@@ -146,12 +146,12 @@ test('a handover spans many pages', async () => {
   ).toEqual({ found: values, lost: 0 })
 })
 
-test('the new owner migrates values by its schema, and loads those that cannot move', async () => {
+test('the new owner migrates values by its schema, and loads those that it rejects', async () => {
   const result = await handOver(
     ['ok', 7, { old: true }, new Map([[1, 2]]), 'x'.repeat(70_000)],
     (id) => (id === 'b' ? { layers: { streams: { messageBytesMax: 65_536 } } } : {}),
   )
-  expect(result).toEqual({ found: ['ok', '7', 'loaded', 'loaded', 'loaded'], lost: 3 })
+  expect(result).toEqual({ found: ['ok', '7', 'loaded', 'loaded', 'x'.repeat(70_000)], lost: 2 })
 })
 
 test.each([

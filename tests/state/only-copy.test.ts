@@ -1,5 +1,6 @@
+import { isDeepStrictEqual } from 'node:util'
 import { contract, request } from 'nodosum'
-import type { KeyedStateOptions } from 'nodosum/state'
+import { type KeyedStateOptions, keyedState } from 'nodosum/state'
 import { expect, test } from 'vitest'
 import { z } from 'zod'
 import { attach, virtualCluster } from './counters.ts'
@@ -38,6 +39,11 @@ async function start<T>(options: KeyedStateOptions<T>) {
 
 const refused = (text: string): object => ({
   code: 'ERR_NODOSUM_CONFIG_INVALID',
+  message: expect.stringContaining(text),
+})
+
+const undone = (text: string): object => ({
+  name: 'PermanentError',
   message: expect.stringContaining(text),
 })
 
@@ -85,8 +91,8 @@ test('an only copy that could not move is refused, from load and from a callback
   const loaded = await start({ load: () => new Room(), handover: z.instanceof(Room) })
   await expect(loaded.read()).rejects.toMatchObject(refused('an instance of Room'))
   const { use, read } = await start({ load: (): unknown[] => [1], handover: z.array(z.unknown()) })
-  await expect(use(({ value }) => value.push(new Room()))).rejects.toMatchObject(refused('Room'))
-  await expect(use(({ value }) => value.push(value))).rejects.toMatchObject(refused('a cycle'))
+  await expect(use(({ value }) => value.push(new Room()))).rejects.toMatchObject(undone('Room'))
+  await expect(use(({ value }) => value.push(value))).rejects.toMatchObject(undone('a cycle'))
   expect(await read()).toEqual([1])
 })
 
@@ -107,9 +113,102 @@ test('a node that has only received entries reads the database after a throw', a
   const { read, fail, move } = await start({
     load: () => Promise.resolve(stored),
     handover: z.number(),
+    onThrow: 'reload',
   })
   await read()
   await move()
   await fail(() => ++stored)
   expect(await read()).toBe(2)
+})
+
+test('a state whose truth could be in either place must choose onThrow', async () => {
+  const choose = refused("set onThrow: 'reload' if")
+  const handover = z.number()
+  // @ts-expect-error onThrow is missing
+  expect(() => keyedState({ load: async () => 0, handover })).toThrow(
+    expect.objectContaining(choose),
+  )
+  // @ts-expect-error onThrow is missing
+  expect(() => keyedState({ load: async () => 0, unload() {} })).toThrow(
+    expect.objectContaining(choose),
+  )
+  // @ts-expect-error onThrow is missing
+  const { read } = await start({ load: () => Promise.resolve(0), handover })
+  await expect(read()).rejects.toMatchObject(choose)
+})
+
+const loads = { synchronous: (): string[] => [], asynchronous: async (): Promise<string[]> => [] }
+
+test.each(
+  (['synchronous', 'asynchronous'] as const).flatMap((load) => [
+    ['undo', load, ['kept']] as const,
+    ['keep', load, ['kept', 'half done']] as const,
+    ['reload', load, []] as const,
+  ]),
+)('onThrow %s with a %s load leaves %j on either node', async (onThrow, load, left) => {
+  for (const moves of [false, true]) {
+    const handover = z.array(z.string())
+    const { use, read, fail, move } = await start<string[]>({
+      load: loads[load],
+      handover,
+      onThrow,
+    })
+    await use(({ value }) => value.push('kept'))
+    if (moves) await move()
+    await fail((value) => value.push('half done'))
+    expect(await read()).toEqual(left)
+  }
+})
+
+test('keep neither copies nor checks a value', async () => {
+  let reads = 0
+  const load = () => ({
+    get cells() {
+      return ++reads
+    },
+  })
+  const { use } = await start({ load, handover: z.object({ cells: z.number() }), onThrow: 'keep' })
+  await use(() => null)
+  const before = reads
+  await use(() => null)
+  expect(reads).toBe(before)
+})
+
+const cart = z.object({ cents: z.int().min(1) })
+
+test.each([
+  ['synchronous', cart],
+  [
+    'asynchronous',
+    z.custom<z.infer<typeof cart>>().refine(async (one) => cart.safeParse(one).success),
+  ],
+])(
+  'a change that the %s schema rejects is undone, but an incomplete value can be read',
+  async (_, handover) => {
+    const { use, read, fail, move } = await start({ load: () => ({ cents: 0 }), handover })
+    expect(await read()).toEqual({ cents: 0 })
+    await use(({ value }) => (value.cents = 455))
+    await expect(use(({ value }) => (value.cents *= 0.9))).rejects.toMatchObject(
+      undone('schema rejects'),
+    )
+    await fail((value) => (value.cents = 0.5), shop.add.error('FULL', null))
+    await move()
+    expect(await read()).toEqual({ cents: 455 })
+  },
+)
+
+test('a value moves in pieces up to 64 MiB, and a change that could not move is undone', async () => {
+  const handover = z.array(z.unknown())
+  const { use, read, move } = await start({ load: (): unknown[] => [], handover })
+  const mebibytes = (count: number) => 'x'.repeat(count * 2 ** 20)
+  const parts = [mebibytes(3), Buffer.from('0123456789'.repeat(99_999)), Array(300_000).fill(1)]
+  await use(({ value }) => value.push(...parts))
+  await expect(use(({ value }) => value.push(mebibytes(61)))).rejects.toMatchObject(
+    undone('64 MiB'),
+  )
+  await expect(use(({ value }) => value.push(JSON.parse('{"__proto__":1}')))).rejects.toMatchObject(
+    undone('not a valid payload'),
+  )
+  await move()
+  expect(isDeepStrictEqual(await read(), parts)).toBe(true)
 })

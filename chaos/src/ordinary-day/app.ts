@@ -104,7 +104,11 @@ export class App {
     const host = this.#host
     const handle = (task: Task, context: MessageContext) => this.#handle(task, context)
     const reply = (task: Task, context: MessageContext) => handle(task, context).then(() => task.id)
-    const state = keyedState({ load: (key) => host.load(key), handover: z.number() })
+    const state = keyedState({
+      load: (key) => host.load(key),
+      handover: z.number(),
+      onThrow: 'reload',
+    })
     const count = (task: Task, context: MessageContext) =>
       state.use(context, task.key, async (entry) => {
         const next = entry.value + 1

@@ -26,10 +26,11 @@ export class Lists {
   implement(library: Library) {
     const { keyedState } = library.state
     return ['stored-lists', 'memory-lists'].map((name) => {
-      const state = keyedState({
-        load: async (key) => this.#database.get(key) ?? [],
-        ...(name === 'memory-lists' && { handover: List }),
-      })
+      const load = (key: string): string[] => this.#database.get(key) ?? []
+      const state =
+        name === 'memory-lists'
+          ? keyedState({ load, handover: List })
+          : keyedState({ load: async (key) => load(key) })
       return listsOf(library, name).implement(
         {
           note: async ({ key, id }, context) => {

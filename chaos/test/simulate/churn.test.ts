@@ -18,6 +18,8 @@ const cases: readonly (readonly [string, seeds: number[], events: string[]])[] =
   ['topics-isolated', [3], [...restarts, 'fault isolation', 'fault kill', 'gap failed']],
   ['topics-paused', [1], ['fault pause', 'deliveries', 'gap failed']],
   ['state-handover', [1], [...restarts, 'confirmed', 'moves with handover', 'messages started']],
+  // 7: a value arrived while every entry of its new owner was in use.
+  ['state-unload', [1, 7], [...restarts, 'confirmed', 'unloads', 'unloads that fail']],
   ['state-stalls', [1], ['fault pause', 'confirmed']],
   ['state-database', [1], [...restarts, 'confirmed', 'moves with load']],
   // 32: a node kept its entries after a one-way partition.

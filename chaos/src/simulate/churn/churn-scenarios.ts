@@ -99,6 +99,21 @@ export const churnScenarios: readonly ChurnScenario[] = [
       }),
   },
   {
+    name: 'state-unload',
+    summary:
+      'state per key that only `unload` saves, through joins, drains and evictions: no lost update',
+    faults: orderly,
+    workload: (log, toss) =>
+      new StateWorkload(log, {
+        writesThrough: false,
+        unloads: true,
+        handsOver: toss(),
+        isLossless: true,
+        ...(toss() && { entriesMax: 3 }),
+        ...(toss() && { lifetimeMs: 2_000 }),
+      }),
+  },
+  {
     name: 'state-stalls',
     summary:
       'state per key, only in memory, through pauses that end before a failure: no lost update',

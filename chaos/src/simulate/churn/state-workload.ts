@@ -23,6 +23,8 @@ const keys = Array.from({ length: 12 }, (_, index) => `k${index}`)
 interface StateSettings {
   readonly writesThrough: boolean
   readonly handsOver: boolean
+  /** Whether a copy is written to the database when it leaves memory. */
+  readonly unloads?: boolean
   readonly entriesMax?: number
   /** A copy expires this long after its first use. */
   readonly lifetimeMs?: number
@@ -48,12 +50,14 @@ export class StateWorkload implements Workload {
   }
 
   options(process: SimulatedProcess): TestNodeOptions {
-    const { handsOver, entriesMax = keys.length } = this.#settings
+    const { handsOver, unloads, entriesMax = keys.length } = this.#settings
     const state = keyedState<Copy>({
       load: (key) => this.#load(process, key),
       entriesMax,
       expiresAt: (copy) => copy.expiresAtMs ?? Infinity,
       handover: handsOver && copySchema,
+      onThrow: unloads ? 'keep' : 'reload',
+      ...(unloads && { unload: (key: string, copy: Copy) => this.#unload(process, key, copy) }),
     })
     const implementation = lists.implement(
       {
@@ -132,6 +136,15 @@ export class StateWorkload implements Workload {
     const loadedAt = this.#log.record('loads', `${key} on ${process.name}`)
     const copy = { loadedAt, updates: [...(this.#database.get(key) ?? [])] }
     return afterLatency(process, () => copy)
+  }
+
+  #unload(process: SimulatedProcess, key: string, copy: Copy): unknown {
+    const fails = process.random.integer(0, 9) === 0
+    this.#log.record(fails ? 'unloads that fail' : 'unloads', `${key} on ${process.name}`)
+    return afterLatency(process, () => {
+      if (fails) throw new Error('the database is busy')
+      if (!process.isKilled) this.#database.set(key, [...copy.updates])
+    })
   }
 
   #update(process: SimulatedProcess, key: string, copy: Copy): number | Promise<number> {

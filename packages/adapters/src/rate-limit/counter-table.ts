@@ -53,8 +53,7 @@ export class CounterTable {
     const handover: Schema<unknown, OwnedCounter> = {
       '~standard': {
         version: 1,
-        // `keyedState` knows this vendor, and does not copy a counter before each use.
-        vendor: 'nodosum/rate-limit',
+        vendor: 'nodosum',
         validate: (sent) => {
           const value = parseCounter(sent)
           if (value === null) return { issues: [{ message: 'malformed rate-limit counter' }] }
@@ -69,6 +68,8 @@ export class CounterTable {
       keyedState({
         load: (key) => this.#create(key),
         handover,
+        // The callback never throws, so a counter need not pay for a copy (benchmark `nodosum-rate-limit`).
+        onThrow: 'reload',
         onlyCallersOwn: true,
         entriesMax,
         // The clocks round separately, and a counter must not vanish in its last millisecond.

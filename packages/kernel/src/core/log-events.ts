@@ -370,7 +370,12 @@ const events = {
   },
   'state.lost': {
     levels: ['warn'],
-    meaning: 'State per key could not be handed over, so its new owner loads it again.',
+    meaning: 'State per key could not be handed over or saved, so its next use loads it again.',
+  },
+  'state.unload_failed': {
+    levels: ['error'],
+    meaning:
+      'The `unload` of a state threw. It is tried again, except after a `PermanentError`. At most one line in 10 s for each application.',
   },
   'store.damaged': {
     levels: ['error'],

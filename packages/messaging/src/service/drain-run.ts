@@ -13,8 +13,9 @@ export interface DrainReport {
   /** Jobs that are left in the store. Other nodes run those in PostgreSQL, and those on disk wait for the next start. */
   readonly stored: number
   /**
-   * Entries of a `keyedState` with `handover` that no other node has confirmed. This includes those still on this
-   * node, which are lost when it closes. The last node has no handover to fail, so its drain can still be complete.
+   * Entries of a `keyedState` with `handover` or `unload` that were neither confirmed by another node nor saved.
+   * This includes those still on this node, which are lost when it closes. Without `unload`, the last node has
+   * nothing to fail at, so its drain can still be complete.
    */
   readonly stateLost: number
 }

@@ -145,6 +145,11 @@ export class Claims {
     return this.#isInDoubt
   }
 
+  /** Whether another node may have used this node's keys. One that was alone before its pause, and still is, has no rival. */
+  get mayHaveRival(): boolean {
+    return this.#isInDoubt && this.#witnesses.size + this.#deps.peers.others().length > 0
+  }
+
   /** Whether this node may use a key that it owns among `candidates`. If not, a running claim takes it next. */
   holds(key: string, candidates: readonly NodeId[]): boolean {
     const held = this.#held
@@ -253,7 +258,7 @@ export class Claims {
     if (request.type !== 'pull') return await this.#onPrepare(request, from)
     const page = this.#onPull(request, from)
     if (page.isLast) this.#deps.host.environment.idleWatch.notify()
-    return { ...page, values: await this.#deps.handover.declared(page.values) }
+    return { ...page, values: await this.#deps.handover.wrap(page.values, from, request.bytesMax) }
   }
 
   async #check(peer: Peer): Promise<void> {
@@ -451,6 +456,7 @@ export class Claims {
       stamp: claim.stamp,
       view: claim.view,
       bytesMax,
+      takesPieces: true,
       ...(claim.leavers && { leavers: claim.leavers }),
     }
     const pace = new PullPace(host.environment.scheduler)
@@ -505,7 +511,7 @@ export class Claims {
   }
 
   #onPull(pull: Pull, from: NodeId): Page {
-    const { boot, stamp, view, bytesMax, stored } = pull
+    const { boot, stamp, view, stored } = pull
     const own = this.#claim
     if (!this.#isHolder([from, boot]) || (own?.pulling && !isSameView(view, own.view)))
       throw viewsDiffer(from)
@@ -526,10 +532,9 @@ export class Claims {
       cursor,
       untilMs: this.#deps.host.environment.scheduler.nowMs() + pullTimeoutMs,
     }
-    const allowed = { ...pull, bytesMax: this.#isInDoubt ? 0 : bytesMax }
     const page: Page = pull.isAbandoned
       ? { values: [], busy: [], isLast: true }
-      : this.#deps.handover.give(from, allowed, cursor)
+      : this.#deps.handover.give(from, pull, cursor, this.#isInDoubt)
     record.pull.sent = page.values.length
     if (page.isLast) record.pull = null
     if (page.isLast || page.served !== undefined) record.seen = Math.max(record.seen, stamp)

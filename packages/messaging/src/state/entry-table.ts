@@ -11,15 +11,32 @@ export interface Entry extends Expiring {
   isLocked: boolean
   /** Whether the entry was invalidated while locked. */
   isStale: boolean
+  /** Whether it is locked until `unload` has saved it. */
+  isLeaving: boolean
   older: Entry | null
   newer: Entry | null
 }
+
+/** Saves the values of a state with `unload`. */
+export interface Unloader {
+  /** Takes a locked entry, and unlocks it once it is saved. */
+  add(entry: Entry): void
+  /** Saves the entry before the others, because a call is waiting for its key. */
+  hurry(entry: Entry): void
+  /** Reports an entry that must not be saved. */
+  discarded(): void
+}
+
+/** How many entries beyond its limit a table holds while they are being saved. */
+const excessMax = 1_024
 
 /** An LRU table that never evicts a locked entry: only unlocked entries are in the recency list. */
 export class EntryTable {
   readonly max: number
   readonly expiry: Expiry<Entry> | null
   locked = 0
+  unloader: Unloader | null = null
+  #leaving = 0
   readonly #entries = new Map<string, Entry>()
   readonly #counters: StateCounters
   #oldest: Entry | null = null
@@ -39,16 +56,16 @@ export class EntryTable {
     return this.#entries.get(key)
   }
 
-  /** Like `get`, but an expired entry counts as absent. */
+  /** Like `get`, but first retires the entry if it has expired. */
   live(key: string): Entry | undefined {
     const entry = this.#entries.get(key)
-    return entry === undefined || this.expire(entry) ? undefined : entry
+    return entry !== undefined && this.#expire(entry) ? this.#entries.get(key) : entry
   }
 
-  /** Removes an entry if it has expired and is not in use. Returns whether it did. */
-  expire(entry: Entry): boolean {
+  /** Retires an entry if it has expired and is not in use. Returns whether it did. */
+  #expire(entry: Entry): boolean {
     if (entry.isLocked || !this.expiry?.hasPassed(entry.expiresAtMs)) return false
-    this.remove(entry)
+    this.retire(entry)
     this.#counters.expired += 1
     return true
   }
@@ -60,25 +77,35 @@ export class EntryTable {
       const entry = this.expiry?.takeExpired()
       if (entry === undefined) break
       // A locked entry gets a new time when its call ends.
-      if (this.expire(entry)) removed += 1
+      if (this.#expire(entry)) removed += 1
     }
     return removed
   }
 
   /** Whether an entry can be added without evicting a live one. */
   makeRoom(): boolean {
-    return this.size < this.max || this.sweep(1) === 1
+    return this.size - this.#leaving < this.max || this.sweep(1) === 1
   }
 
   keys(): Iterable<string> {
     return this.#entries.keys()
   }
 
-  /** Adds an empty entry. Returns null if the table is full of locked entries. */
-  add(key: string): Entry | null {
-    if (!this.makeRoom()) {
+  values(): Iterable<Entry> {
+    return this.#entries.values()
+  }
+
+  /**
+   * Adds an empty entry. Returns null if the table is full of locked entries.
+   *
+   * @param isUnsaved its value exists nowhere else, so it is added even then
+   */
+  add(key: string, isUnsaved = false): Entry | null {
+    if (!isUnsaved && this.size >= this.max + excessMax) return null
+    while (!this.makeRoom()) {
+      if (this.#oldest === null && isUnsaved) break
       if (this.#oldest === null) return null
-      this.remove(this.#oldest)
+      this.retire(this.#oldest)
       this.#counters.evicted += 1
     }
     const entry: Entry = {
@@ -87,6 +114,7 @@ export class EntryTable {
       isLoaded: false,
       isLocked: false,
       isStale: false,
+      isLeaving: false,
       expiresAtMs: Infinity,
       heapIndex: -1,
       older: null,
@@ -106,8 +134,29 @@ export class EntryTable {
   unlock(entry: Entry): void {
     entry.isLocked = false
     this.locked -= 1
-    if (entry.isLoaded && !entry.isStale) this.#link(entry)
+    if (entry.isLeaving) this.#leaving -= 1
+    if (entry.isLoaded && !entry.isStale && !entry.isLeaving) this.#link(entry)
     else this.#delete(entry)
+  }
+
+  /** Removes an unlocked entry whose value is current. With an unloader, it stays locked until that has saved it. */
+  retire(entry: Entry): void {
+    if (this.unloader === null) return this.remove(entry)
+    this.lock(entry)
+    entry.isLeaving = true
+    this.#leaving += 1
+    this.unloader.add(entry)
+  }
+
+  /** Retires the entries that are not in use. */
+  retireAll(): void {
+    while (this.#oldest !== null) this.retire(this.#oldest)
+  }
+
+  /** Lets go of an unlocked entry whose key has moved without its value. */
+  abandon(entry: Entry): void {
+    if (this.unloader === null) this.invalidate(entry)
+    else this.retire(entry)
   }
 
   /** Removes an unlocked entry. */
@@ -118,8 +167,9 @@ export class EntryTable {
 
   /** Discards an entry. A locked one stays until it is unlocked, so that it still excludes other calls. */
   invalidate(entry: Entry): void {
-    if (this.expire(entry)) return
+    if (this.unloader === null && this.#expire(entry)) return
     if (!entry.isStale) this.#counters.invalidated += 1
+    if (!entry.isStale && entry.isLoaded) this.unloader?.discarded()
     if (entry.isLocked) entry.isStale = true
     else this.remove(entry)
   }

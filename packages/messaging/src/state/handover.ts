@@ -1,13 +1,14 @@
-import { type Clock, isNodosumError, type NodeId } from '@nodosum/kernel'
+import type { Clock, NodeId } from '@nodosum/kernel'
 import { LogThrottle, within } from '@nodosum/kernel/internal'
 import { declaredLater, declaredNow } from '../base/declared-fields.ts'
 import { type Schema, validate } from '../base/standard-schema.ts'
 import { rendezvousOwner } from '../routing/rendezvous.ts'
 import type { Entry, EntryTable } from './entry-table.ts'
 import { keyBytes, type Page, type PageValue, type Pull } from './messages.ts'
+import { isReference, type Pieces } from './pieces.ts'
 import type { StateCounters, StateHost } from './types.ts'
-import { isRateLimit } from './value-source.ts'
-import { flatten, needsFlattening, unflatten } from './values.ts'
+import { decodeValue, encodeValue } from './value-codec.ts'
+import { valueLimits } from './values.ts'
 
 /** A page ends after the entry that crosses these limits, and still fits a control message. */
 const pageBytes = 128 * 1_024
@@ -16,8 +17,6 @@ const pageKeysMax = 2_000
 const pageScansMax = 20_000
 /** While calls wait for the next page, it is this share of the usual size. */
 const urgentShare = 1 / 4
-/** Precedes a flattened value. No CBOR starts with it, so a node that cannot rebuild the value loads it. */
-const flatMark = 0xff
 /** How long values wait for an async schema. A closing node gives up after 5 s without progress, and would lose them. */
 const schemaTimeoutMs = 2_000
 const warnIntervalMs = 10_000
@@ -29,6 +28,7 @@ export class Handover {
   /** The entries that were removed for a peer, less those that a peer has reported as stored. */
   unconfirmed = 0
   readonly reservations: Reservations
+  readonly #pieces: Pieces
   readonly #host: StateHost
   readonly #table: EntryTable
   readonly #counters: StateCounters
@@ -42,7 +42,9 @@ export class Handover {
     table: EntryTable,
     counters: StateCounters,
     schema: Schema | undefined,
+    pieces: Pieces,
   ) {
+    this.#pieces = pieces
     this.reservations = new Reservations(host.environment.scheduler)
     this.#host = host
     this.#table = table
@@ -50,7 +52,7 @@ export class Handover {
     this.#schema = schema
   }
 
-  /** The size limit of a value; 0 without handover. */
+  /** The size limit of a value in a page; 0 without handover. */
   get bytesMax(): number {
     return this.#schema === undefined ? 0 : this.#host.environment.messageBytesMax
   }
@@ -61,34 +63,44 @@ export class Handover {
     yield* this.#table.keys()
   }
 
-  /** Removes the next of the peer's entries from the table, starting with those that it wants. */
+  /**
+   * Removes the next of the peer's entries from the table, starting with those that it wants. Pass the page to `wrap`.
+   *
+   * @param isInDoubt the entries may be stale, so they are neither sent nor saved
+   */
   give(
     peer: NodeId,
-    pull: Pick<Pull, 'view' | 'bytesMax' | 'wanted' | 'keysMax'>,
+    pull: Pick<Pull, 'view' | 'bytesMax' | 'takesPieces' | 'wanted' | 'keysMax'>,
     cursor: Iterator<string, undefined>,
+    isInDoubt: boolean,
   ): Page {
-    const bytesMax = Math.min(pull.bytesMax, this.bytesMax)
+    const inPageMax = Math.min(pull.bytesMax, this.bytesMax)
+    const bytesMax = inPageMax > 0 && pull.takesPieces ? valueLimits.bytesMax : inPageMax
     const denial = this.#authorize(peer)
     const values: PageValue[] = []
     const busy: string[] = []
     let bytes = 0
     const add = (key: string): void => {
       if (rendezvousOwner(key, pull.view) !== peer) return
-      const entry = this.#table.live(key)
-      if (this.reservations.withholds(key) || entry?.isLocked) {
-        busy.push(key)
-        bytes += keyBytes(key)
-        return
+      const entry = isInDoubt ? this.#table.get(key) : this.#table.live(key)
+      const isReserved = this.reservations.withholds(key)
+      let value: PageValue | undefined
+      if (entry !== undefined && !isReserved && !entry.isLocked) {
+        if (isInDoubt) this.#table.invalidate(entry)
+        else value = this.#remove(entry, bytesMax, denial)
       }
-      const value = entry && this.#remove(entry, bytesMax, denial)
-      if (value === undefined) return
-      values.push(value)
-      bytes += keyBytes(key) + value[1].length
+      if (value !== undefined) values.push(value)
+      // An entry that is being unloaded is locked, so the peer waits before it loads the key.
+      else if (isReserved || entry?.isLocked) busy.push(key)
+      else return
+      bytes += keyBytes(key) + (value?.[1].length ?? 0)
     }
     let served = 0
     for (const key of pull.wanted ?? []) {
       if (bytes >= pageBytes) break
       add(key)
+      const entry = this.#table.get(key)
+      if (entry?.isLeaving) this.#table.unloader?.hurry(entry)
       served += 1
     }
     const page = { values, busy, ...(served > 0 && { served }) }
@@ -107,17 +119,23 @@ export class Handover {
     return { ...page, isLast: false }
   }
 
+  /** Makes values fit into a message to the peer. */
+  async wrap(values: readonly PageValue[], peer: NodeId, bytesMax: number): Promise<PageValue[]> {
+    const inPageMax = Math.min(bytesMax, this.bytesMax)
+    return (await this.#declared(values)).map((value) => this.#pieces.offer(value, peer, inPageMax))
+  }
+
   /** Strips what an async schema does not declare. `give` cannot wait for it, because entries must leave the table at once. */
-  async declared(values: readonly PageValue[]): Promise<readonly PageValue[]> {
+  async #declared(values: readonly PageValue[]): Promise<readonly PageValue[]> {
     if (!this.#isAsync || values.length === 0) return values
     const stripped = [...values]
     const stripping = values.map(async (packed, at) => {
-      const [key, bytes, , ...time] = packed
-      const data = this.#decode(packed)
+      const [key, bytes, cbor, ...time] = packed
+      const data = decodeValue({ bytes, cbor })
       const declared = await declaredLater(this.#schema as Schema, data)
-      const encoded = declared === data ? null : this.#bytesOf(declared)
+      const encoded = declared === data ? 'unchanged' : encodeValue(declared)
       // The page has room for no more than the whole value.
-      if (encoded !== null && encoded.bytes.length <= bytes.length)
+      if (typeof encoded !== 'string' && encoded.bytes.length <= bytes.length)
         stripped[at] = [key, encoded.bytes, encoded.cbor, ...time]
     })
     const { scheduler } = this.#host.environment
@@ -127,10 +145,11 @@ export class Handover {
 
   /** Removes an entry for a peer, and returns its value if that can be sent. */
   #remove(entry: Entry, bytesMax: number, denial: string | null): PageValue | undefined {
-    if (bytesMax === 0) return void this.#table.invalidate(entry)
+    if (bytesMax === 0) return void this.#table.abandon(entry)
+    const value = denial ?? this.#encode(entry, bytesMax)
+    if (typeof value === 'string' && this.#table.unloader) return void this.#table.retire(entry)
     this.#table.remove(entry)
     this.unconfirmed += 1
-    const value = denial ?? this.#encode(entry, bytesMax)
     if (typeof value === 'string') return void this.lose(1, value)
     this.#counters.sent += 1
     return value
@@ -163,25 +182,25 @@ export class Handover {
   }
 
   /** Encodes the value of a loan, if it can be sent. */
-  async pack(key: string, value: unknown): Promise<{ value?: PageValue }> {
-    if (this.#schema === undefined) return {}
-    const packed = this.#encode({ key, value, expiresAtMs: 0 }, this.bytesMax)
-    if (typeof packed === 'string') {
-      this.lose(1, packed)
-      return {}
-    }
-    const [declared] = await this.declared([[key, packed[1], packed[2]]])
-    return { value: declared as PageValue }
+  async pack(key: string, value: unknown, peer: NodeId): Promise<PageValue | undefined> {
+    if (this.#schema === undefined) return undefined
+    const packed = this.#encode({ key, value, expiresAtMs: 0 }, valueLimits.bytesMax)
+    // The peer's own `messageBytesMax` may be lower.
+    if (typeof packed !== 'string')
+      return (await this.wrap([[key, packed[1], packed[2]]], peer, pageBytes))[0]
+    if (this.#table.unloader === null) this.lose(1, packed)
+    return undefined
   }
 
   /** Returns null if there is no valid value. */
-  async unpack(packed: PageValue | undefined, peer = 'a peer'): Promise<{ value: unknown } | null> {
+  async unpack(packed: PageValue | undefined, peer: NodeId): Promise<{ value: unknown } | null> {
     if (packed === undefined || this.#schema === undefined) return null
     let decoded: unknown
     try {
-      decoded = this.#decode(packed)
+      const [, bytes, cbor] = isReference(packed) ? await this.#pieces.fetch(packed, peer) : packed
+      decoded = decodeValue({ bytes, cbor })
     } catch {
-      this.lose(1, `a value from ${peer} exceeds this node's payload limits`)
+      this.lose(1, `a value from ${peer} has not arrived whole`)
       return null
     }
     const { value, issues } = await validate(this.#schema, decoded, 'value')
@@ -190,15 +209,15 @@ export class Handover {
     return null
   }
 
-  /** Counts and logs entries that could not be handed over. Keys and values stay out of the log. */
-  lose(count: number, reason: string): void {
+  /** Counts and logs entries that could not be handed over or saved. Keys and values stay out of the log. */
+  lose(count: number, reason: string, verb = 'hand over'): void {
     const { application, environment } = this.#host
     this.#counters.lost += count
     const nowMs = environment.scheduler.nowMs()
     if (!this.#warnings.allows(nowMs)) return
     environment.logger.warn(
       { event: 'state.lost', application },
-      `cannot hand over state of ${application}: ${reason}`,
+      `cannot ${verb} state of ${application}: ${reason}`,
     )
   }
 
@@ -210,7 +229,7 @@ export class Handover {
       this.#table.invalidate(rival)
       return false
     }
-    const { expiry, max } = this.#table
+    const { expiry, max, unloader } = this.#table
     let expiresAtMs = Infinity
     try {
       if (expiry !== null) expiresAtMs = expiry.timeOf(value, expiry.hasTtl ? leftMs : Infinity)
@@ -218,13 +237,13 @@ export class Handover {
       this.lose(1, 'expiresAt failed for a received value')
       return false
     }
-    if (expiry?.hasPassed(expiresAtMs)) {
+    if (unloader === null && expiry?.hasPassed(expiresAtMs)) {
       this.#counters.expired += 1
       return true
     }
-    const hasRoom = this.#table.makeRoom()
+    const hasRoom = unloader !== null || this.#table.makeRoom()
     if (!hasRoom) this.lose(1, `this node already holds ${max} entries; raise entriesMax`)
-    const entry = this.#table.add(key)
+    const entry = this.#table.add(key, unloader !== null)
     if (entry === null) return false
     expiry?.set(entry, expiresAtMs)
     entry.value = value
@@ -233,15 +252,15 @@ export class Handover {
     return hasRoom
   }
 
-  /** A value that this schema rejects may fit the peer's, which can be newer. */
-  #declaredPart(value: unknown): unknown {
+  /** Returns null if the value is safer with `unload`. Otherwise one that this schema rejects may fit the peer's, which can be newer. */
+  #declaredPart(value: unknown): { readonly value: unknown } | null {
     const schema = this.#schema as Schema
-    // The rate limiter's schema takes each value for a received one.
-    if (this.#isAsync || isRateLimit(schema)) return value
+    if (this.#isAsync) return { value }
     const validation = validate(schema, value, 'value')
     this.#isAsync = validation instanceof Promise
-    if (validation instanceof Promise || validation.issues !== null) return value
-    return declaredNow(schema, value, validation.value)
+    if (validation instanceof Promise) return { value }
+    if (validation.issues === null) return { value: declaredNow(schema, value, validation.value) }
+    return this.#table.unloader === null ? { value } : null
   }
 
   /** Returns the encoded entry, or the reason why it cannot be sent. */
@@ -249,37 +268,20 @@ export class Handover {
     { key, value, expiresAtMs }: Pick<Entry, 'key' | 'value' | 'expiresAtMs'>,
     bytesMax: number,
   ): PageValue | string {
-    const notPlain = 'a value is not a valid payload: use plain objects, arrays, maps and sets'
+    let encoded: ReturnType<typeof encodeValue>
     try {
-      const encoded = this.#bytesOf(this.#declaredPart(value))
-      if (encoded === null) return notPlain
-      const { bytes, cbor } = encoded
-      if (bytes.length <= bytesMax)
-        return this.#table.expiry?.hasTtl
-          ? [key, bytes, cbor, expiresAtMs - this.#host.environment.scheduler.nowMs()]
-          : [key, bytes, cbor]
-    } catch (error) {
-      if (!isNodosumError(error, 'ERR_NODOSUM_MESSAGE_TOO_LARGE')) return notPlain
+      const declared = this.#declaredPart(value)
+      encoded = declared === null ? 'the schema rejects a value' : encodeValue(declared.value)
+    } catch {
+      return 'a getter of a value has thrown'
     }
-    return `a value exceeds ${bytesMax} bytes (layers.streams.messageBytesMax)`
-  }
-
-  /** Returns null for a value with a class instance, which the next owner's handlers would get without its methods. */
-  #bytesOf(value: unknown): { bytes: Uint8Array; cbor: boolean } | null {
-    const { codec } = this.#host.environment
-    const isFlat = needsFlattening(value)
-    const prepared = codec.prepare(isFlat ? flatten(value) : value)
-    if (codec.isConverted(prepared)) return null
-    const { bytes, cbor } = codec.take(prepared, 'value')
-    return { bytes: isFlat ? Buffer.concat([Uint8Array.of(flatMark), bytes]) : bytes, cbor }
-  }
-
-  #decode([, bytes, cbor]: PageValue): unknown {
-    const isFlat = cbor && bytes[0] === flatMark
-    // Copied, because binary values would otherwise retain the whole page.
-    const copy = new Uint8Array(isFlat ? bytes.subarray(1) : bytes)
-    const decoded = this.#host.environment.codec.decode(copy, cbor)
-    return isFlat ? unflatten(decoded) : decoded
+    if (typeof encoded === 'string') return encoded
+    const { bytes, cbor } = encoded
+    if (bytes.length > bytesMax)
+      return `a value exceeds the ${bytesMax} bytes that the peer accepts`
+    return this.#table.expiry?.hasTtl
+      ? [key, bytes, cbor, expiresAtMs - this.#host.environment.scheduler.nowMs()]
+      : [key, bytes, cbor]
   }
 
   /** A handover reads or writes whole values, so the peer needs the right to call every method. */

@@ -1,2 +1,2 @@
 export { keyedState } from './keyed-state.ts'
-export type { KeyedState, KeyedStateOptions, LocalState, StateEntry } from './types.ts'
+export type { KeyedState, KeyedStateOptions, LocalState, OnThrow, StateEntry } from './types.ts'

@@ -41,6 +41,8 @@ export interface MovedCall extends KeyCall {
   giveUp(): void
 }
 
+type End = { readonly result: unknown } | { readonly error: unknown }
+
 /** `claiming`: this node owns the key, but a peer may still hold it. */
 export type KeyStatus = 'held' | 'claiming' | 'moved' | 'closed'
 
@@ -89,7 +91,8 @@ export class KeyCalls {
     const status = this.#statusOf(call)
     if (status === 'moved' || status === 'closed') return this.#rejectAs(call, status)
     const queue = this.#queues.get(key)
-    const entry = table.get(key)
+    const entry = table.live(key)
+    if (entry?.isLeaving) table.unloader?.hurry(entry)
     if (status === 'held' && queue === undefined && entry?.isLocked !== true) {
       this.#start(call, entry)
       // A synchronous callback may have queued another call for its own key.
@@ -120,13 +123,18 @@ export class KeyCalls {
           at += 1
           continue
         }
-        const reason = table.get(key)?.isLocked
-          ? 'an earlier call is still using it'
-          : this.#deps.obstacle(key)
+        const entry = table.get(key)
+        const user = entry?.isLeaving ? 'its unload' : 'an earlier call'
+        const reason = entry?.isLocked ? `${user} is still using it` : this.#deps.obstacle(key)
         const message = `the key was not free within ${waitMs} ms: ${reason}`
         this.#reject(this.#shift(key, queue, at), 'ERR_NODOSUM_STATE_UNAVAILABLE', message)
       }
     }
+  }
+
+  /** Call when an entry has been unloaded. */
+  resume(key: string): void {
+    this.#advance(key, false)
   }
 
   close(): void {
@@ -159,7 +167,8 @@ export class KeyCalls {
   #advance(key: string, wasLocked: boolean): void {
     for (let queue = this.#queues.get(key); queue !== undefined; queue = this.#queues.get(key)) {
       const status = this.#statusOf(queue[0] as WaitingCall)
-      const entry = this.#deps.table.get(key)
+      const entry = this.#deps.table.live(key)
+      if (entry?.isLeaving) this.#deps.table.unloader?.hurry(entry)
       if (entry?.isLocked) return
       const isStillHere = wasLocked && entry !== undefined && !this.#deps.isInDoubt()
       const mayRun = status === 'held' || (status === 'moved' && isStillHere)
@@ -174,7 +183,7 @@ export class KeyCalls {
 
   #start(call: KeyCall, known: Entry | undefined): void {
     const { table } = this.#deps
-    const entry = known === undefined || table.expire(known) ? table.add(call.key) : known
+    const entry = known ?? table.add(call.key)
     if (entry === null) {
       return this.#reject(call, 'ERR_NODOSUM_OVERLOAD', `all ${table.max} entries are in use`)
     }
@@ -215,18 +224,32 @@ export class KeyCalls {
         backup = source.backUp(handle.value)
         return call.run(handle)
       },
-      (result) => {
-        const refusal = handle.isDeleted ? null : source.refusal(call.key, handle.value)
-        if (refusal !== null) return this.#fail(call, entry, handle, backup, refusal)
-        this.#release(call, entry, handle, backup)
-        call.resolve(result)
-      },
-      (error) => this.#fail(call, entry, handle, backup, error),
+      (result) => this.#accept(call, entry, handle, backup, { result }),
+      (error) =>
+        source.isDeclared(error)
+          ? this.#accept(call, entry, handle, backup, { error })
+          : this.#fail(call, entry, handle, backup, error),
+    )
+  }
+
+  /** Keeps the changes of a callback that has ended as it meant to, unless they are refused. */
+  #accept(call: KeyCall, entry: Entry, handle: EntryHandle, backup: Backup, end: End): void {
+    const keep = (): void => {
+      this.#release(call, entry, handle, backup)
+      if ('error' in end) call.reject(end.error)
+      else call.resolve(end.result)
+    }
+    if (backup === null) return keep()
+    this.#settle(
+      call.key,
+      () => this.#deps.source.check(handle, backup),
+      keep,
+      (refusal) => this.#fail(call, entry, handle, backup, 'error' in end ? end.error : refusal),
     )
   }
 
   #fail(call: KeyCall, entry: Entry, handle: EntryHandle, backup: Backup, error: unknown): void {
-    if (!this.#deps.source.recover(call.key, handle, backup, error)) this.#discard(entry, error)
+    if (!this.#deps.source.recover(handle, backup)) this.#discard(entry, error)
     this.#release(call, entry, handle, backup)
     call.reject(error)
   }
@@ -241,9 +264,8 @@ export class KeyCalls {
       if (!isDeleted && !entry.isStale) table.expiry?.set(entry, table.expiry.timeOf(value))
     } catch (error) {
       call.reject(error)
-      if (backup !== null && this.#deps.source.recover(call.key, handle, backup, error))
-        return this.#release(call, entry, handle, null)
-      this.#discard(entry, error)
+      if (!this.#deps.source.recover(handle, backup)) this.#discard(entry, error)
+      else if (backup !== null) return this.#release(call, entry, handle, null)
     }
     table.unlock(entry)
     this.#deps.idleWatch.notify()

@@ -1,3 +1,4 @@
+import { types } from 'node:util'
 import type { NodosumError } from '@nodosum/kernel'
 import { inRootContext } from '@nodosum/kernel/node/internal'
 import {
@@ -14,10 +15,21 @@ import { openState } from '../base/state-brand.ts'
 import { HandlerContext, type MessageContext } from '../contracts/handler-context.ts'
 import { NodeState } from './node-state.ts'
 import type { KeyedState, KeyedStateOptions, StateEntry, StateHost } from './types.ts'
+import { asyncLoadWithSchema, chooseOnThrow } from './value-source.ts'
+
+const aFunction = { takes: 'a function', accepts: (value: unknown) => typeof value === 'function' }
 
 const stateOptions: CallOptions = new Map([
-  ['load', { takes: 'a function', accepts: (value: unknown) => typeof value === 'function' }],
-  ['expiresAt', { takes: 'a function', accepts: (value: unknown) => typeof value === 'function' }],
+  ['load', aFunction],
+  ['unload', aFunction],
+  ['expiresAt', aFunction],
+  [
+    'onThrow',
+    {
+      takes: "'undo', 'keep' or 'reload'",
+      accepts: (value: unknown) => value === 'undo' || value === 'keep' || value === 'reload',
+    },
+  ],
   [
     'ttlMs',
     {
@@ -58,6 +70,12 @@ export function keyedState<T>(options: KeyedStateOptions<T>): KeyedState<T> {
   checkCallOptions('keyedState(options)', options, stateOptions)
   checkFunction('keyedState({ load })', options?.load, 'which returns the value of a key')
   const settings = { ...options }
+  if (settings.onThrow === undefined) {
+    if (settings.unload !== undefined) throw invalid(`keyedState has unload, ${chooseOnThrow}`)
+    // A plain function that returns a promise shows only when it is called.
+    if (settings.handover && types.isAsyncFunction(settings.load))
+      throw invalid(asyncLoadWithSchema)
+  }
   const byNode = new WeakMap<object, Map<string, NodeState>>()
 
   function find(context: MessageContext, key: string): NodeState {

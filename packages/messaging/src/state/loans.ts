@@ -7,6 +7,7 @@ import { type MovedCall, waitMs } from './key-calls.ts'
 import { type Borrow, type Lend, parseReturn, type Return } from './messages.ts'
 import type { Peer, Peers } from './peers.ts'
 import type { LocalState, StateHost } from './types.ts'
+import type { Unloads } from './unloads.ts'
 import { type Backup, EntryHandle, type ValueSource } from './value-source.ts'
 
 /** How long a call looks for an owner that has its key, and the timeout of each request. */
@@ -32,6 +33,7 @@ interface LoansDependencies {
   readonly handover: Handover
   readonly use: LocalState<unknown>['use']
   readonly source: ValueSource
+  readonly unloads: Unloads | null
   isClosed(): boolean
   discarded(error: unknown): void
 }
@@ -78,7 +80,7 @@ export class Loans {
     if (message.type === 'borrow') return this.#lend(message, from)
     const loan = this.#loans.get(message.loan)
     if (loan?.owner !== from || loan.call.key !== message.key) return { hasRun: false }
-    loan.run ??= loan.call.scope.runInAsyncScope(() => this.#run(loan.call, message))
+    loan.run ??= loan.call.scope.runInAsyncScope(() => this.#run(loan.call, message, from))
     return (await loan.run).reply
   }
 
@@ -108,7 +110,7 @@ export class Loans {
     return false
   }
 
-  async #run(call: MovedCall, { key, value }: Lend): NonNullable<Loan['run']> {
+  async #run(call: MovedCall, { key, value }: Lend, owner: NodeId): NonNullable<Loan['run']> {
     const { host, handover, source } = this.#deps
     const queue = this.#queues.get(key) as Queue
     const entry = new EntryHandle(undefined)
@@ -117,22 +119,34 @@ export class Loans {
     let settle: () => void
     queue.sinceMs = host.environment.scheduler.nowMs()
     try {
-      const lent = await handover.unpack(value)
+      const lent = await handover.unpack(value, owner)
       entry.value = lent === null ? await source.load(key) : lent.value
       isLoaded = true
       backup = source.backUp(entry.value)
       const result = await call.run(entry)
-      const refusal = entry.isDeleted ? null : source.refusal(key, entry.value)
-      if (refusal !== null) throw refusal
+      await source.check(entry, backup)
       settle = () => call.resolve(result)
     } catch (error) {
-      const isDiscarded = isLoaded && !source.recover(key, entry, backup, error)
+      const check = Promise.try(() => source.isDeclared(error) && source.check(entry, backup))
+      const isKept = await check.then(
+        (checked) => checked !== false,
+        () => false,
+      )
+      const isDiscarded = isLoaded && !isKept && !source.recover(entry, backup)
       if (isDiscarded) this.#deps.discarded(error)
       if (isDiscarded || !isLoaded) entry.delete()
       settle = () => call.reject(error)
     }
-    const reply = { hasRun: true, ...(!entry.isDeleted && (await handover.pack(key, entry.value))) }
-    return { reply, settle }
+    const passed = entry.isDeleted ? {} : await this.#pass(key, entry.value, owner)
+    return { reply: { hasRun: true, ...passed }, settle }
+  }
+
+  /** A value that cannot be sent reaches the peer through `unload` and `load`. */
+  async #pass(key: string, value: unknown, peer: NodeId): Promise<Pick<Return, 'value'>> {
+    const packed = await this.#deps.handover.pack(key, value, peer)
+    if (packed !== undefined) return { value: packed }
+    await this.#deps.unloads?.save(key, value)
+    return {}
   }
 
   async #lend({ loan, key }: Borrow, from: NodeId): Promise<null> {
@@ -140,10 +154,15 @@ export class Loans {
     if (!handover.trusts(from)) throw new Error(`the access rules do not let ${from} use the state`)
     const peer = peers.processOf(from)
     await use(key, async (entry) => {
-      const lend = { type: 'lend', loan, key, ...(await handover.pack(key, entry.value)) } as const
+      const lend = {
+        type: 'lend',
+        loan,
+        key,
+        ...(await this.#pass(key, entry.value, from)),
+      } as const
       const { hasRun, value } = await this.#returnOf(peer, lend)
       if (!hasRun) return
-      const returned = await handover.unpack(value)
+      const returned = await handover.unpack(value, from)
       if (returned === null) entry.delete()
       else entry.value = returned.value
     }).catch((error: unknown) => {

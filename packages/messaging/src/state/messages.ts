@@ -32,8 +32,10 @@ export interface Pull {
   readonly boot: string
   readonly stamp: number
   readonly view: readonly string[]
-  /** The size limit of a value; 0 if the sender accepts none. */
+  /** The size limit of a value in a page; 0 if the sender accepts none. */
   readonly bytesMax: number
+  /** The sender fetches larger values in pieces. */
+  readonly takesPieces?: boolean
   /** How many values of the previous page the sender has stored. */
   readonly stored: number
   /** The keys that calls are waiting for, which go first. */
@@ -56,6 +58,13 @@ export interface Page {
   readonly isLast: boolean
   /** How many of the wanted keys are in this page, or not on this node. */
   readonly served?: number
+}
+
+/** Asks for the part of a large value that starts at the byte `at`. */
+export interface Piece {
+  readonly type: 'piece'
+  readonly id: number
+  readonly at: number
 }
 
 /** Asks the owner to lock a key and to send a `Lend`. The reply follows when it is unlocked. */
@@ -126,6 +135,7 @@ export function parseRequest(payload: unknown): Prepare | Pull {
         ...common,
         view: listOf(isText),
         bytesMax: isCount,
+        takesPieces: optional(isFlag),
         stored: isCount,
         wanted: optional(listOf(isText)),
         isAbandoned: optional(isFlag),
@@ -149,6 +159,12 @@ export function parseLoan(payload: unknown): Borrow | Lend | null {
     key: isText,
     value: optional(isValue),
   })
+}
+
+/** Returns null for a request of another type. */
+export function parsePiece(payload: unknown): Piece | null {
+  if ((payload as { type?: unknown } | null)?.type !== 'piece') return null
+  return parse<Piece>(payload, { type: isText, id: isCount, at: isCount })
 }
 
 export function parseReturn(payload: unknown): Return {

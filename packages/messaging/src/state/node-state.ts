@@ -19,8 +19,9 @@ import { type Entry, EntryTable, Expiry } from './entry-table.ts'
 import { Handover } from './handover.ts'
 import { type Caller, KeyCalls, type KeyStatus, waitingMax, waitMs } from './key-calls.ts'
 import { Loans } from './loans.ts'
-import { parseLoan } from './messages.ts'
+import { parseLoan, parsePiece } from './messages.ts'
 import { Peers } from './peers.ts'
+import { Pieces, piecesPerValueMax } from './pieces.ts'
 import { Staleness } from './staleness.ts'
 import type {
   HandoverResult,
@@ -33,12 +34,13 @@ import type {
   StateMember,
   StateStats,
 } from './types.ts'
+import { Unloads } from './unloads.ts'
 import { ValueSource } from './value-source.ts'
 
 const defaultEntriesMax = 100_000
 /** A pause of the process shows as a gap between ticks. Whole seconds use the node's shared timer, and add no wake-up. */
 const tickMs = 1_000
-/** While calls wait, or expired entries remain. */
+/** While calls wait, or entries have to leave. */
 const busyTickMs = 200
 /** Bounds the time for which the removal of expired entries blocks the event loop. */
 const sweepMax = 5_000
@@ -69,6 +71,9 @@ export class NodeState implements OpenState {
   readonly #staleness: Staleness
   readonly #calls: KeyCalls
   readonly #loans: Loans
+  readonly #pieces: Pieces
+  readonly #unloads: Unloads | null
+  #isEmptying = false
   #timer: TimerHandle | null = null
   #isTickSoon = false
   #isClosed = false
@@ -84,7 +89,8 @@ export class NodeState implements OpenState {
         : new Expiry<Entry>(options, scheduler)
     const table = new EntryTable(options.entriesMax ?? defaultEntriesMax, counters, expiry)
     const peers = new Peers(host)
-    const handover = new Handover(host, table, counters, options.handover || undefined)
+    const pieces = new Pieces(peers, scheduler)
+    const handover = new Handover(host, table, counters, options.handover || undefined, pieces)
     const source = new ValueSource(application, options)
     const checkAbsence = (): void => this.#staleness.checkAbsence()
     const claims = new Claims({
@@ -108,6 +114,9 @@ export class NodeState implements OpenState {
     this.#peers = peers
     this.#handover = handover
     this.#claims = claims
+    this.#pieces = pieces
+    this.#unloads = this.#openUnloads(options)
+    table.unloader = this.#unloads
     this.#staleness = new Staleness({
       host,
       peers,
@@ -125,7 +134,7 @@ export class NodeState implements OpenState {
       discarded,
     })
     this.#loans = new Loans({
-      ...{ host, peers, handover, source },
+      ...{ host, peers, handover, source, unloads: this.#unloads },
       use: (key, run) => this.use(key, run, null),
       isClosed: () => this.#isClosed,
       discarded,
@@ -140,6 +149,8 @@ export class NodeState implements OpenState {
       clear: () => table.clear(),
     }
     peers.channel.onRequest((payload, { from }) => {
+      const piece = parsePiece(payload)
+      if (piece !== null) return pieces.serve(piece, from as NodeId)
       const loan = parseLoan(payload)
       return loan
         ? this.#loans.handle(loan, from as NodeId)
@@ -198,6 +209,10 @@ export class NodeState implements OpenState {
   }
 
   problems(): HealthProblem[] {
+    return [...this.#stuckCallbacks(), ...(this.#unloads?.problems() ?? [])]
+  }
+
+  #stuckCallbacks(): HealthProblem[] {
     const { application } = this.#host
     const ages = this.#calls.stuckMs()
     if (ages[0] === undefined) return []
@@ -218,7 +233,17 @@ export class NodeState implements OpenState {
     ]
   }
 
+  get hasUnsaved(): boolean {
+    return this.#unloads !== null && this.#table.size > 0
+  }
+
+  setEmptying(isEmptying: boolean): void {
+    this.#isEmptying = isEmptying && this.#unloads !== null
+    this.review()
+  }
+
   get isBusy(): boolean {
+    if (this.#isEmptying && this.hasUnsaved) return true
     const { candidates, holders } = this.#peers
     const { self, drain } = this.#host.environment
     // When all nodes drain together, this one keeps its keys until its calls have finished.
@@ -227,6 +252,7 @@ export class NodeState implements OpenState {
     return (
       this.#claims.isTransferring ||
       this.#claims.awaitsHeirs ||
+      this.#pieces.unsent > 0 ||
       this.#handover.reservations.size > 0 ||
       (this.#handover.bytesMax > 0 ? this.#table.size : this.#table.locked) > 0
     )
@@ -251,26 +277,65 @@ export class NodeState implements OpenState {
   }
 
   watchHandover(): () => HandoverResult {
-    if (this.#handover.bytesMax === 0) return () => ({ lost: 0, remaining: 0 })
+    const unloads = this.#unloads
+    if (this.#handover.bytesMax === 0 && unloads === null) return () => ({ lost: 0, remaining: 0 })
     const missing = (): number =>
-      this.#handover.unconfirmed + this.#counters.invalidated - this.#calls.discarded
+      this.#handover.unconfirmed +
+      (unloads?.refused ?? 0) +
+      this.#counters.invalidated -
+      this.#calls.discarded
     const lostEarlier = missing() - this.#claims.inFlight
-    return () => ({ lost: missing() - lostEarlier, remaining: this.#table.size })
+    return () => {
+      // With `unload`, even the last node should have none left.
+      const unsaved = unloads === null ? 0 : this.#table.size
+      return { lost: missing() - lostEarlier + unsaved, remaining: this.#table.size - unsaved }
+    }
   }
 
   async handOver(): Promise<void> {
-    const pending = (): number => (this.isBusy ? this.#table.size + 1 : 0)
-    await this.#host.environment.idleWatch.waitWhileFalling(pending, closeTimeoutMs)
-    if (this.isBusy)
+    await this.#whileProgressing()
+    if (this.hasUnsaved && !this.#isEmptying) {
+      this.setEmptying(true)
+      await this.#whileProgressing()
+    }
+    // `close` reports the entries that `unload` has not saved.
+    if (this.isBusy && this.#unloads === null)
       this.#handover.lose(this.#table.size, `close() made no progress for ${closeTimeoutMs} ms`)
+  }
+
+  async #whileProgressing(): Promise<void> {
+    // An entry outweighs the pieces that it turns into.
+    const pending = (): number =>
+      this.isBusy ? piecesPerValueMax * this.#table.size + this.#pieces.unsent + 1 : 0
+    await this.#host.environment.idleWatch.waitWhileFalling(pending, closeTimeoutMs)
   }
 
   close(): void {
     this.#isClosed = true
     this.#timer?.cancel()
+    this.#unloads?.close()
+    this.#pieces.close()
     this.#claims.close()
     this.#calls.close()
     this.aborts.close()
+  }
+
+  #openUnloads(options: KeyedStateOptions<unknown>): Unloads | null {
+    if (options.unload === undefined) return null
+    return new Unloads({
+      host: this.#host,
+      unload: (key, value) => options.unload?.(key, value),
+      isInDoubt: () => {
+        this.#staleness.checkAbsence()
+        return this.#claims.mayHaveRival
+      },
+      lose: (reason) => this.#handover.lose(1, reason, 'save'),
+      ended: (entry) => {
+        this.#table.unlock(entry)
+        this.#calls.resume(entry.key)
+        this.#host.environment.idleWatch.notify()
+      },
+    })
   }
 
   #status(key: string): KeyStatus {
@@ -302,9 +367,10 @@ export class NodeState implements OpenState {
     this.#staleness.checkAbsence()
     this.#checkView()
     if (this.#claims.hasUncheckedPeers) this.#claims.checkNewPeers()
+    if (this.#isEmptying) this.#table.retireAll()
     const isSwept = this.#table.sweep(sweepMax) < sweepMax
-    const isQuiet = isSwept && this.#calls.waiting === 0 && !this.#claims.hasUncheckedPeers
-    const delayMs = Math.min(isQuiet ? tickMs : busyTickMs, pauseMs / 3)
+    const hasWork = this.#calls.waiting > 0 || this.#claims.hasUncheckedPeers || this.#isEmptying
+    const delayMs = Math.min(isSwept && !hasWork ? tickMs : busyTickMs, pauseMs / 3)
     this.#timer?.cancel()
     this.#timer = afterCoarse(environment.scheduler, delayMs, () => this.#tick())
     this.#isTickSoon = false

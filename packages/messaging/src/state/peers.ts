@@ -1,6 +1,6 @@
 import type { ApplicationId, ControlChannel, NodeId, NodosumError } from '@nodosum/kernel'
 import { stateChannelOf } from '../routing/state-port.ts'
-import type { Borrow, Lend, Prepare, Pull } from './messages.ts'
+import type { Borrow, Lend, Piece, Prepare, Pull } from './messages.ts'
 import type { StateHost } from './types.ts'
 
 /** One process of a member. */
@@ -57,7 +57,7 @@ export class Peers {
 
   async request(
     peer: Peer,
-    message: Prepare | Pull | Borrow | Lend,
+    message: Prepare | Pull | Piece | Borrow | Lend,
     timeoutMs: number,
   ): Promise<unknown> {
     const abort = new AbortController()

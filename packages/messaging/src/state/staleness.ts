@@ -131,11 +131,13 @@ export class Staleness {
     this.#holders = holders
     this.#witnesses = peers.others([...new Set([...candidates, ...holders])])
     if (isSame || (hasHandover && candidates.every((node) => holders.includes(node)))) return true
-    table.invalidateWhere(({ key, isLocked }) => {
-      const owner = rendezvousOwner(key, candidates)
-      if (owner === self) return false
-      return (owner !== undefined && !holders.includes(owner)) || !(hasHandover || isLocked)
-    })
+    for (const entry of table.values()) {
+      const owner = rendezvousOwner(entry.key, candidates)
+      if (owner === self) continue
+      // An owner without this state uses the key at once, and does not wait for an `unload`.
+      if (owner !== undefined && !holders.includes(owner)) table.invalidate(entry)
+      else if (!hasHandover && !entry.isLocked) table.abandon(entry)
+    }
     return true
   }
 }

@@ -1,5 +1,6 @@
 import type { HealthProblem } from '@nodosum/kernel'
 import {
+  type DrainStep,
   type Guest,
   type GuestReport,
   type GuestWork,
@@ -76,8 +77,11 @@ export class StateRegistry implements Guest {
   }
 
   /** The next owners pull the entries when they learn of the drain. */
-  drain(): void {
-    for (const state of this.#states.values()) state.review()
+  drain(step: DrainStep): void {
+    for (const state of this.#states.values()) {
+      if (step === 'undone') state.setEmptying(false)
+      else state.review()
+    }
   }
 
   stats(): Record<string, StateStats> {
@@ -103,7 +107,7 @@ export class StateRegistry implements Guest {
         if (lost === 0) continue
         this.#deps.environment.logger.warn(
           { event: 'state.lost', application, count: lost },
-          `the drain could not hand over ${lost} entries of ${application}; their new owners load them again`,
+          `the drain could not hand over or save ${lost} entries of ${application}; their new owners load them again`,
         )
       }
       return { isComplete: total.lost === 0, stateLost: total.lost + total.remaining }
@@ -112,10 +116,13 @@ export class StateRegistry implements Guest {
 
   /** Lets the peers take this node's keys, if necessary, and closes. */
   async leave({ name }: LeaveStep): Promise<void> {
+    const states = [...this.#states.values()]
+    // The handover has ended, or the drain's time is nearly up.
+    if (name === 'running') for (const state of states) state.setEmptying(true)
     if (name !== 'handOver') return
-    if (this.has('handover')) {
+    if (states.some((state) => state.isBusy || state.hasUnsaved)) {
       this.#deps.cluster?.announceDrain()
-      await Promise.all([...this.#states.values()].map((state) => state.handOver()))
+      await Promise.all(states.map((state) => state.handOver()))
     }
     this.close()
   }

@@ -5,18 +5,34 @@ import type { MessageContext } from '../contracts/handler-context.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { KeyGate } from '../routing/state-port.ts'
 
-/** The options of `keyedState`. `handover` is required unless `load` returns a promise. */
+/**
+ * What an error from a callback does to its entry.
+ *
+ * - `undo`: the value is restored from a copy. A change that the `handover` schema rejects is undone too.
+ * - `keep`: the value stays as the callback has left it. Nothing is copied or checked.
+ * - `reload`: the entry is discarded, and its next use calls `load`.
+ */
+export type OnThrow = 'undo' | 'keep' | 'reload'
+
+/**
+ * The options of `keyedState`. A synchronous `load` needs `handover` or `unload`. `onThrow` is required with
+ * `unload`, and with an asynchronous `load` and a schema.
+ */
 export type KeyedStateOptions<T> = {
-  /**
-   * Returns the value of a key that is not in memory. If it throws, so does `use`, and nothing is stored.
-   * Return a promise if it reads a database: otherwise memory counts as the only copy.
-   */
+  /** Returns the value of a key that is not in memory. If it throws, so does `use`, and nothing is stored. */
   readonly load: (key: string) => T | Promise<T>
   /**
-   * Moves values to their new owner when a node joins, drains or closes. The new owner parses each value with
-   * this schema, and calls `load` if it does not fit. With `false` or without it, the new owner always calls `load`.
+   * Moves values of up to 64 MiB to their new owner when a node joins, drains or closes. The new owner parses each
+   * value with this schema, and calls `load` if it does not fit. With `false` or without it, it always calls `load`.
    */
   readonly handover?: Schema<unknown, T> | false | undefined
+  /** A method's own declared error always keeps the changes. Default: `undo` with a schema, and otherwise `reload`. */
+  readonly onThrow?: OnThrow | undefined
+  /**
+   * Saves a value before it leaves memory without a handover: at an eviction, an expiry, a move or a shutdown. The
+   * key's next `load`, on any node, waits for it. If it throws, it is called again, except after a `PermanentError`.
+   */
+  unload?(key: string, value: T): unknown
   /** Maximum entries per node, from 1 to 10,000,000. The least recently used is evicted. Default: 100,000. */
   readonly entriesMax?: number | undefined
   /**
@@ -33,15 +49,29 @@ export type KeyedStateOptions<T> = {
    */
   readonly onlyCallersOwn?: boolean | undefined
 } & (
-  | { readonly load: (key: string) => Promise<T> }
-  | { readonly handover: Schema<unknown, T> | false }
+  | {
+      readonly load: (key: string) => Promise<T>
+      readonly handover?: false | undefined
+      readonly unload?: undefined
+    }
+  | { readonly handover: false; readonly unload?: undefined }
+  | {
+      readonly load: (key: string) => NoInfer<T>
+      readonly handover: Schema<unknown, T> | false
+      readonly unload?: undefined
+    }
+  | ({ readonly onThrow: OnThrow } & (
+      | { readonly load: (key: string) => Promise<T> }
+      | { readonly handover: Schema<unknown, T> | false }
+      | { unload(key: string, value: T): unknown }
+    ))
 )
 
 /** The state of one key. Valid only until the callback of `use` ends. */
 export interface StateEntry<T> {
   /** Change it in place, or assign a new value. */
   value: T
-  /** Discards the entry when the callback ends, so that the next use calls `load`. */
+  /** Discards the entry when the callback ends, without `unload`, so that the next use calls `load`. */
   delete(): void
 }
 
@@ -49,11 +79,10 @@ export interface StateEntry<T> {
 export interface KeyedState<T> {
   /**
    * Runs the callback with exclusive access to a key's entry, in the handler of a call to `ownerOf(key)`.
-   * A callback that throws is undone if `load` is synchronous and `handover` is a schema. Otherwise the entry is
-   * loaded again. A method's own declared error keeps the changes.
+   * `onThrow` decides what becomes of the entry if the callback throws.
    *
-   * @throws `CONFIG_INVALID` if the call had another target, or if the only copy of a value could not be handed
-   * over; and the errors of `LocalState.use`. After `NOT_OWNER`, the caller of a request retries at the new owner,
+   * @throws `CONFIG_INVALID` if the call had another target; a `PermanentError` if `undo` has refused the change;
+   * and the errors of `LocalState.use`. After `NOT_OWNER`, the caller of a request retries at the new owner,
    * where the handler starts again.
    */
   use<R>(
@@ -75,7 +104,7 @@ export interface LocalState<T> {
   use<R>(key: string, run: (entry: StateEntry<T>) => R | Promise<R>): Promise<R>
   /** Returns the size and the counters of this node's part of the state. */
   stats(): StateStats
-  /** Discards the entries on this node. One that is in use is discarded when its callback ends. */
+  /** Discards the entries on this node, without `unload`. One that is in use is discarded when its callback ends. */
   clear(): void
 }
 
@@ -96,7 +125,7 @@ export interface StateStats {
   /** Entries handed over to other nodes. */
   readonly sent: number
   readonly received: number
-  /** Entries whose handover failed on a payload limit, the schema, an access rule or `entriesMax`. */
+  /** Entries whose handover failed on a limit, the schema, an access rule or `entriesMax`, or that `unload` has not saved. */
   readonly lost: number
   /** Uses that were rejected before their callback ran. */
   readonly rejected: number
@@ -131,7 +160,7 @@ export interface StateHost {
   identityOf(peer: NodeId): string | null
 }
 
-/** The entries that a drain has not moved to another node, among those of states with `handover`. */
+/** The entries that a drain has neither moved nor saved, among those of states with `handover` or `unload`. */
 export interface HandoverResult {
   /** Discarded here, rejected by the new owner, or sent without confirmation. */
   readonly lost: number
@@ -153,7 +182,11 @@ export interface OpenState extends KeyGate {
   countTables(tables: TableSizes): void
   /** Returns a function that reports on the handover since this call. */
   watchHandover(): () => HandoverResult
-  /** Resolves when the state is no longer busy, or after a timeout. */
+  /** Whether it has entries that `unload` must save before the node closes. */
+  readonly hasUnsaved: boolean
+  /** From now on, unloads every entry instead of waiting for a peer to take it; with false, no longer. */
+  setEmptying(isEmptying: boolean): void
+  /** Resolves when every entry has been handed over or unloaded, or after a timeout. */
   handOver(): Promise<void>
   close(): void
 }

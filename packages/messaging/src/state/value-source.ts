@@ -1,13 +1,20 @@
-import { types } from 'node:util'
-import { isThenable } from '@nodosum/kernel/internal'
+import { isDeepStrictEqual } from 'node:util'
+import { isThenable, quoting } from '@nodosum/kernel/internal'
 import { copyOfData } from '../base/copy-of-data.ts'
 import { invalid } from '../base/failure.ts'
-import type { Schema } from '../base/standard-schema.ts'
+import { PermanentError } from '../base/job-errors.ts'
+import { type ValidationResult, validate } from '../base/standard-schema.ts'
 import { ContractError } from '../contracts/contract-error.ts'
-import type { KeyedStateOptions, StateEntry } from './types.ts'
-import { immovablePart } from './values.ts'
+import type { KeyedStateOptions, OnThrow, StateEntry } from './types.ts'
+import { encodeValue } from './value-codec.ts'
+import { surveyOf } from './values.ts'
 
 const otherRemedy = 'or set handover: false if load can rebuild an entry'
+const plainRemedy = 'use plain objects, arrays, maps and sets'
+
+export const chooseOnThrow =
+  "so set onThrow: 'reload' if each change is written to the database at once, and otherwise 'undo' or 'keep'"
+export const asyncLoadWithSchema: string = `keyedState has an asynchronous load and a handover schema, ${chooseOnThrow}`
 
 /** Separate from the entry, so that a callback that keeps it cannot replace a later call's value. */
 export class EntryHandle implements StateEntry<unknown> {
@@ -23,87 +30,87 @@ export class EntryHandle implements StateEntry<unknown> {
   }
 }
 
-/** A copy of a value from before its callback, or null if `load` can rebuild the value. */
+/** A copy of a value from before its callback. Null unless `onThrow` is `undo`. */
 export type Backup = { readonly value: unknown } | null
 
-/** Whether a handover schema is that of the rate limiter's counters. */
-export function isRateLimit(schema: Schema | undefined): boolean {
-  return schema?.['~standard'].vendor === 'nodosum/rate-limit'
-}
-
-/** Calls `load`, and protects the values that it cannot rebuild. */
+/** Calls `load`, and applies `onThrow`. */
 export class ValueSource {
   readonly #application: string
   readonly #options: KeyedStateOptions<unknown>
-  /** Where the truth is. A `load` that has once returned a promise reads it from elsewhere. */
-  #home: 'unknown' | 'memory' | 'elsewhere'
+  readonly #onThrow: OnThrow
 
   constructor(application: string, options: KeyedStateOptions<unknown>) {
-    const { load, handover } = options
     this.#application = application
     this.#options = options
-    // The rate limiter's callback never throws, so its counters need not pay for a copy (benchmark `nodosum-rate-limit`).
-    const needsNoCopy = handover === false || isRateLimit(handover)
-    this.#home = needsNoCopy || types.isAsyncFunction(load) ? 'elsewhere' : 'unknown'
+    this.#onThrow = options.onThrow ?? (options.handover ? 'undo' : 'reload')
   }
 
-  /** @throws `CONFIG_INVALID` if the next change of nodes would lose the value */
+  /** @throws `CONFIG_INVALID` if the options leave the value unprotected */
   load(key: string): unknown {
-    const value = this.#call(key)
-    if (this.#home === 'elsewhere') return value
-    if (this.#options.handover === undefined) {
+    const { load, handover, onThrow, unload } = this.#options
+    const value = load(key)
+    if (!isThenable(value)) {
+      if (handover !== undefined || unload !== undefined) return this.#loaded(value)
       throw invalid(
         `every deploy would empty the state of ${this.#application}, because its load returns no promise: give keyedState a handover schema, ${otherRemedy}`,
       )
     }
-    const refusal = this.refusal(key, value)
-    if (refusal !== null) throw refusal
-    return value
+    if (!handover) return value
+    const loading = Promise.resolve(value)
+    if (onThrow !== undefined) return loading.then((loaded) => this.#loaded(loaded))
+    loading.catch(() => undefined)
+    throw invalid(asyncLoadWithSchema)
   }
 
   backUp(value: unknown): Backup {
-    return this.#home === 'elsewhere' ? null : { value: copyOfData(value, 'copied') }
+    return this.#onThrow === 'undo' ? { value: copyOfData(value, 'copied') } : null
   }
 
-  /** Returns an error if memory has the only copy of a value that cannot be handed over. */
-  refusal(key: string, value: unknown): Error | null {
-    if (this.#home === 'elsewhere') return null
-    try {
-      const part = immovablePart(value)
-      if (part === null || !this.#isOnlyCopy(key)) return null
-      return invalid(
-        `the state of ${this.#application} cannot be handed over, because a value contains ${part}: use plain objects, arrays, maps and sets, ${otherRemedy}`,
-      )
-    } catch (error) {
-      // A getter has thrown.
-      return error as Error
-    }
+  /** Whether an error is the method's own answer, after which the callback's changes stay. */
+  isDeclared(error: unknown): boolean {
+    return error instanceof ContractError && error.node === null
   }
 
   /**
-   * Returns whether the entry can stay after its callback has failed, and undoes the callback if need be.
-   * A method's own declared error keeps the changes. After any other, the value may be half changed, or
-   * ahead of a database write that failed.
+   * Throws or rejects unless what a callback has left can be undone later, and would be accepted by the next owner.
+   * The error is permanent, because a job's retry would repeat the callback's other effects, and end the same way.
    */
-  recover(key: string, handle: EntryHandle, backup: Backup, error: unknown): boolean {
-    const isDeclared = error instanceof ContractError && error.node === null
-    if (isDeclared && (handle.isDeleted || this.refusal(key, handle.value) === null)) return true
-    if (backup === null || !this.#isOnlyCopy(key)) return false
-    handle.value = backup.value
-    handle.isDeleted = false
-    return true
+  check({ value, isDeleted }: EntryHandle, backup: Backup): Promise<void> | void {
+    if (backup === null || isDeleted) return
+    const { handover } = this.#options
+    const { immovable, surelyFits } = surveyOf(value)
+    if (immovable !== null) throw this.#undone(`the value contains ${immovable}: ${plainRemedy}`)
+    if (!handover) return
+    // What `load` returns may be incomplete, and the next owner loads it too.
+    const isChanged = (): boolean => !isDeepStrictEqual(value, backup.value)
+    const encoded = surelyFits ? null : encodeValue(value)
+    if (typeof encoded === 'string' && isChanged())
+      throw this.#undone(`a deploy would lose it: ${encoded}`)
+    const judge = ({ issues }: ValidationResult): void => {
+      if (issues !== null && isChanged())
+        throw this.#undone('its handover schema rejects the result: ', issues.join('; '))
+    }
+    const validation = validate(handover, value, 'value')
+    return validation instanceof Promise ? validation.then(judge) : judge(validation)
   }
 
-  #call(key: string): unknown {
-    const { load } = this.#options
-    const value = load(key)
-    if (this.#home !== 'elsewhere') this.#home = isThenable(value) ? 'elsewhere' : 'memory'
-    return value
+  /** Undoes a failed callback if need be. Returns false if the value may be half changed, and must be loaded again. */
+  recover(handle: EntryHandle, backup: Backup): boolean {
+    if (backup !== null) Object.assign(handle, { value: backup.value, isDeleted: false })
+    return this.#onThrow !== 'reload'
   }
 
-  #isOnlyCopy(key: string): boolean {
-    // A node that has only received entries has yet to call `load`. Only the kind of its result matters.
-    if (this.#home === 'unknown') Promise.try(() => this.#call(key)).catch(() => {})
-    return this.#home !== 'elsewhere'
+  #loaded(value: unknown): unknown {
+    const isOnlyCopy = Boolean(this.#options.handover) && this.#onThrow !== 'reload'
+    const part = isOnlyCopy ? surveyOf(value).immovable : null
+    if (part === null) return value
+    throw invalid(
+      `the state of ${this.#application} cannot be handed over, because a value contains ${part}: ${plainRemedy}, ${otherRemedy}`,
+    )
+  }
+
+  #undone(reason: string, issues?: string): PermanentError {
+    const text = `a change of the state of ${this.#application} was undone, because ${reason}`
+    return new PermanentError(issues === undefined ? text : quoting(text, issues))
   }
 }

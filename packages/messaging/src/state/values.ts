@@ -1,12 +1,20 @@
 /** The values that state can hand over: payloads, with maps and sets. */
 import { types } from 'node:util'
+import type { PayloadLimits } from '@nodosum/kernel/codec'
 import { isBytes, isPlainArray, isPlainObject } from '@nodosum/kernel/internal'
 
 type Kind = 'primitive' | 'object' | 'array' | 'set' | 'map' | 'date' | 'bytes' | 'other'
 type Fields = Record<string, unknown>
 
-/** Ends the walk of a cycle before the stack overflows. */
-const depthMax = 1_000
+/** The depth also ends the walk of a cycle before the stack overflows. */
+export const valueLimits: PayloadLimits = {
+  bytesMax: 64 * 2 ** 20,
+  itemsMax: 10_000_000,
+  depthMax: 1_000,
+}
+const { depthMax } = valueLimits
+/** The most that CBOR takes for a number or a date, or for the header of anything else. */
+const headBytes = 12
 /** A flattened list starts with the index of its kind. */
 const listKinds: readonly Kind[] = ['array', 'set', 'map']
 
@@ -22,31 +30,61 @@ function kindOf(value: unknown): Kind {
   return types.isSet(value) && value.constructor.name === 'Set' ? 'set' : 'other'
 }
 
-/** Describes the first part of a value that has one of the kinds, or is nested too deeply. */
-function find(value: unknown, kinds: readonly Kind[], depth: number): string | null {
-  const kind = kindOf(value)
-  if (kind === 'primitive') return null
-  if (kinds.includes(kind)) {
-    return typeof value === 'object'
-      ? `an instance of ${value?.constructor?.name || 'a class'}`
-      : `a ${typeof value}`
+/** What one walk over a value finds. */
+export class Survey {
+  /** Describes a part that no other node could rebuild. */
+  immovable: string | null = null
+  hasMapsOrSets = false
+  /** An upper bound of the encoded size, which also keeps the number of parts within its limit. */
+  #bytes = 0
+
+  /** False if only an attempt to encode the value can tell. */
+  get surelyFits(): boolean {
+    return this.#bytes <= valueLimits.bytesMax
   }
-  if (depth === depthMax) return `a cycle, or over ${depthMax} levels`
-  if (kind !== 'object' && !listKinds.includes(kind)) return null
-  for (const item of kind === 'object' ? Object.values(value as Fields) : (value as unknown[])) {
-    const found = find(item, kinds, depth + 1)
-    if (found !== null) return found
+
+  visit(value: unknown, depth: number): void {
+    const kind = kindOf(value)
+    this.#bytes += headBytes
+    if (typeof value === 'string') this.#bytes += 3 * value.length
+    else if (typeof value === 'bigint')
+      this.#bytes += isLong(value) ? Number.POSITIVE_INFINITY : headBytes
+    else if (kind === 'bytes') this.#bytes += (value as Uint8Array).length
+    else if (kind === 'other') this.immovable = nameOf(value)
+    else if (kind === 'primitive' || kind === 'date') return
+    else if (depth === depthMax) this.immovable = `a cycle, or over ${depthMax} levels`
+    else this.#visitParts(value as object, kind, depth + 1)
   }
-  return null
+
+  #visitParts(value: object, kind: Kind, depth: number): void {
+    if (kind === 'map' || kind === 'set') this.hasMapsOrSets = true
+    if (kind === 'object')
+      for (const name of Object.keys(value)) {
+        // A payload may not have these keys.
+        const isSuspect = name === '__proto__' || name === 'constructor'
+        this.#bytes += isSuspect ? Number.POSITIVE_INFINITY : headBytes + 3 * name.length
+      }
+    for (const item of kind === 'object' ? Object.values(value) : (value as unknown[])) {
+      this.visit(item, depth)
+      if (this.immovable !== null) return
+    }
+  }
 }
 
-/** Describes a part of the value that no other node could rebuild. */
-export function immovablePart(value: unknown): string | null {
-  return find(value, ['other'], 0)
+function isLong(value: bigint): boolean {
+  return BigInt.asIntN(64, value) !== value
 }
 
-export function needsFlattening(value: unknown): boolean {
-  return find(value, ['map', 'set'], 0) !== null
+function nameOf(value: unknown): string {
+  return typeof value === 'object'
+    ? `an instance of ${value?.constructor?.name || 'a class'}`
+    : `a ${typeof value}`
+}
+
+export function surveyOf(value: unknown): Survey {
+  const survey = new Survey()
+  survey.visit(value, 0)
+  return survey
 }
 
 /** Turns maps and sets into lists, which a payload can hold. Arrays are marked too, so no data looks like a mark. */

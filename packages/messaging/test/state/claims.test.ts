@@ -4,6 +4,7 @@ import type { Schema } from '../../src/base/standard-schema.ts'
 import { Claims } from '../../src/state/claims.ts'
 import { Handover } from '../../src/state/handover.ts'
 import type { Page, Permission, Prepare, Pull } from '../../src/state/messages.ts'
+import { Pieces } from '../../src/state/pieces.ts'
 import { advance, nextTurn } from '../virtual-time.ts'
 import { FakeHost, keyRanking, newCounters } from './fake-host.ts'
 
@@ -14,7 +15,7 @@ const ownKey = keyRanking('b', 'a', 'c')
 const keyOfA = keyRanking('a', 'b', 'c')
 const keyOfC = keyRanking('c', 'b', 'a')
 const pageWith = (key: string): Page => ({
-  values: [[key, Uint8Array.of(7), false]],
+  values: [[key, Buffer.of(7), true]],
   busy: [],
   isLast: false,
 })
@@ -24,7 +25,13 @@ type Reply = Partial<Permission | Page>
 
 /** Node `b`. Unless a test scripts other replies, its peers grant every claim and have no entries. */
 class Claimant extends FakeHost {
-  readonly handover = new Handover(this.host, this.table, newCounters(), anyValue)
+  readonly handover = new Handover(
+    this.host,
+    this.table,
+    newCounters(),
+    anyValue,
+    new Pieces(this.peers, this.scheduler),
+  )
   readonly checkAbsence = vi.fn()
   readonly claimed = vi.fn()
   readonly checkPeerView = (): void => {}
@@ -132,6 +139,7 @@ describe('a claim', () => {
       stamp: 1,
       view: ['a', 'b'],
       bytesMax: 100,
+      takesPieces: true,
       keysMax: 40,
     }
     expect(node.sent.slice(1)).toEqual([

@@ -76,12 +76,6 @@ export class FakeHost {
           wallMs: () => scheduler.wallMs() + this.wallOffsetMs,
           after: scheduler.after.bind(scheduler),
         },
-        codec: {
-          prepare: (value: unknown) => value,
-          isConverted: () => false,
-          take: (value: number) => ({ bytes: Uint8Array.of(value), cbor: false }),
-          decode: (bytes: Uint8Array) => bytes[0],
-        },
       },
       membership: {
         members: () => [...members.values()],

@@ -3,19 +3,19 @@ import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
 import { type Entry, EntryTable } from '../../src/state/entry-table.ts'
 import { Handover } from '../../src/state/handover.ts'
+import type { Pieces } from '../../src/state/pieces.ts'
 import type { StateCounters, StateHost } from '../../src/state/types.ts'
 
 /** A node that has received the value 1 for the key `cart`. */
 async function holder() {
   const counters = { received: 0, invalidated: 0 } as StateCounters
-  const codec = { decode: (bytes: Uint8Array) => bytes[0] }
-  const host = { environment: { access: null, codec } } as unknown as StateHost
+  const host = { environment: { access: null } } as unknown as StateHost
   const table = new EntryTable(10, counters)
-  const handover = new Handover(host, table, counters, z.number())
+  const handover = new Handover(host, table, counters, z.number(), {} as Pieces)
   const receive = (peer: string, value: number): Promise<number> =>
     handover.take(
       parseNodeId(peer),
-      { values: [['cart', Uint8Array.of(value), false]], busy: [], isLast: false },
+      { values: [['cart', Uint8Array.of(value), true]], busy: [], isLast: false },
       () => true,
     )
   expect(await receive('a', 1)).toBe(1)

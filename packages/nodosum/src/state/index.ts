@@ -3,5 +3,6 @@ export {
   type KeyedStateOptions,
   keyedState,
   type LocalState,
+  type OnThrow,
   type StateEntry,
 } from '@nodosum/messaging/state'
