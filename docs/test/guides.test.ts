@@ -178,6 +178,13 @@ describe('the program in the guide for', () => {
     expect(await endOf(child), printed()).toBe('SIGTERM')
   })
 
+  it('a shared document keeps its edits through a deploy', async () => {
+    const [program = ''] = programsOf('recipes/shared-document.md')
+    const { child, printed } = start(program, {}, docs)
+    expect(await endOf(child), printed()).toBe('exit 0')
+    expect(printed()).toContain('No edit is lost.')
+  })
+
   it('events runs both subscribers', async () => {
     const [program = ''] = programsOf('guide/events.md')
     const { printed } = start(program.replace("'data'", JSON.stringify(join(folder, 'data'))))

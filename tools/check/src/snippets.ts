@@ -201,6 +201,7 @@ export function compileErrors(root: string, snippets: readonly Snippet[]): Probl
         'lru-cache': [join(root, 'apps/storefront/node_modules/lru-cache/dist/esm/index.d.ts')],
         pg: [join(root, 'packages/store/node_modules/@types/pg/index.d.ts')],
         'prom-client': [join(root, 'packages/observability/node_modules/prom-client/index.d.ts')],
+        yjs: [realpathSync(join(root, 'docs/node_modules/yjs/dist/src/index.d.ts'))],
         zod: [join(root, 'node_modules/zod/index.d.ts')],
       },
       customConditions: ['nodosum-source'],
