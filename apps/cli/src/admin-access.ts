@@ -1,4 +1,4 @@
-import { quoteProblem, redactLocation, redactSecrets } from '@nodosum/kernel/internal'
+import { redactLocation, redactSecrets, variableProblem } from '@nodosum/kernel/internal'
 import { Failure } from './failure.ts'
 
 /** The flags that select an admin port and its credentials. */
@@ -36,7 +36,8 @@ export async function resolveAccess(
 ): Promise<Access> {
   const set = (name: string): string | undefined => {
     const text = environment[name]?.trim() || undefined
-    const problem = quoteProblem(text ?? '', name.includes('TOKEN'))
+    const isToken = name.includes('TOKEN') && !name.endsWith('_FILE')
+    const problem = variableProblem(text ?? '', isToken ? 'password' : 'plain')
     if (problem !== undefined) throw new Failure('config', `${name}: ${problem}`)
     return text
   }

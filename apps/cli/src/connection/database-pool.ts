@@ -16,6 +16,7 @@ interface Connected {
 
 /** No message quotes the URL, because it contains the password. */
 export async function openPool(settings: DatabaseSettings): Promise<Connected> {
+  if (settings.problem !== undefined) throw new Failure('config', settings.problem)
   checkUrl(settings.url)
   const tls = new DatabaseTls(settings)
   try {

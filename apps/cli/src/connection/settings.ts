@@ -1,3 +1,5 @@
+import { commentProblem, expansionProblem } from '@nodosum/kernel/internal'
+
 export const ways = ['port', 'client', 'database'] as const
 
 /** The flags that select a cluster without an admin port. */
@@ -15,6 +17,8 @@ export interface DatabaseSettings {
   readonly url: string
   /** Applies if the URL has no TLS parameter. */
   readonly sslMode: string | undefined
+  /** Shell syntax in one of the variables. They are the app's, so only a command that needs the database fails. */
+  readonly problem?: string | undefined
 }
 
 export interface ClusterSettings extends Omit<ClusterFlags, 'cluster'> {
@@ -53,16 +57,32 @@ function databaseSettings(environment: NodeJS.ProcessEnv): DatabaseSettings | un
   const sslMode = PGSSLMODE === 'allow' ? undefined : PGSSLMODE || undefined
   // `docker run --env-file` keeps quotes.
   const url = DATABASE_URL?.trim().replace(/^(["'])(.*)\1$/s, '$2')
-  if (url) return { source: 'DATABASE_URL', url, sslMode }
+  if (url) {
+    const problem = firstProblem({ DATABASE_URL: url, PGSSLMODE })
+    return { source: 'DATABASE_URL', url, sslMode, problem }
+  }
   if (!PGHOST) return undefined
   const query = new URLSearchParams(sslMode && { sslmode: sslMode })
+  const read: NodeJS.ProcessEnv = { PGDATABASE, PGSSLMODE }
   for (const name of 'host port user password sslrootcert sslcert sslkey channel_binding'.split(
     ' ',
   )) {
-    const value = environment[`PG${name.replace('_', '').toUpperCase()}`]
+    const variable = `PG${name.replace('_', '').toUpperCase()}`
+    const value = environment[variable]
+    read[variable] = value
     if (value) query.set(name, value)
   }
-  return { source: 'PGHOST', url: `postgres:///${encodeURI(PGDATABASE)}?${query}`, sslMode }
+  const built = `postgres:///${encodeURI(PGDATABASE)}?${query}`
+  return { source: 'PGHOST', url: built, sslMode, problem: firstProblem(read) }
+}
+
+function firstProblem(variables: NodeJS.ProcessEnv): string | undefined {
+  for (const [name, text = ''] of Object.entries(variables)) {
+    const kind = name === 'PGPASSWORD' ? 'password' : 'plain'
+    const problem = commentProblem(text, kind) ?? expansionProblem(text, kind)
+    if (problem !== undefined) return `${name}: ${problem}`
+  }
+  return undefined
 }
 
 /** Whether the database alone can serve this route of the admin API. */

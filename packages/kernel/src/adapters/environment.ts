@@ -2,7 +2,8 @@ import { isPlainObject } from '../core/any-realm.ts'
 import { redactLocation } from '../core/redact-text.ts'
 import { closestKey } from '../options/closest-key.ts'
 import { alternatives, type SchemaNode } from '../options/schema-node.ts'
-import { quoteProblem, type Read, readValue } from '../options/variable-value.ts'
+import { variableProblem } from '../options/variable-syntax.ts'
+import { type Read, readValue, shellProblem } from '../options/variable-value.ts'
 import { decodeText } from './decode-text.ts'
 import { readSmallFileSync } from './read-small-file.ts'
 
@@ -81,10 +82,11 @@ export function withEnvironment(
       continue
     }
     const content = found.isFile ? contentOf(text) : { value: text }
-    const quotes = found.isFile ? quoteProblem(text, false) : undefined
-    if (quotes !== undefined && 'problem' in content) {
+    const read = 'problem' in content ? content : readValue(content.value, found.nodes, path)
+    const mistake = mistakeIn(text, found, content, read)
+    if (mistake !== undefined) {
       variables.set(path, name)
-      problems.push(`${name}: ${quotes}`)
+      problems.push(`${name}: ${mistake}`)
       continue
     }
     const isEmpty = 'value' in content && content.value.trim() === ''
@@ -94,10 +96,6 @@ export function withEnvironment(
       continue
     }
     if (isEmpty) warnings.set(name, emptiness)
-    const read =
-      'problem' in content
-        ? content
-        : readValue(content.value, found.nodes, /token|secret/i.test(path))
     const isWatchable = found.isFile && !present.has(variableOf([...found.path, 'file']))
     const watched = isWatchable ? watchedOption(text, read, watchedKeys[path]) : null
     if (watched !== null) {
@@ -113,6 +111,12 @@ export function withEnvironment(
   }
   const overrides = { options, variables, problems, warnings }
   return ignored.size === 0 ? overrides : noteIgnored(overrides, ignored)
+}
+
+/** Finds shell syntax in a value, or in the name of a file. A file that can be read has the right name. */
+function mistakeIn(text: string, found: Found, content: Read, read: Read): string | undefined {
+  if (found.isFile) return 'problem' in content ? variableProblem(text, 'plain') : undefined
+  return 'value' in read ? shellProblem(text, read.value, found.path.join('.')) : undefined
 }
 
 /** @param ignored the empty values that were not applied, by option path */

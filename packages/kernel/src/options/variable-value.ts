@@ -1,24 +1,23 @@
 /** Converts the text of an environment variable to an option's type. Problems never quote a possible secret. */
 import type { SchemaNode } from './schema-node.ts'
+import { commentProblem, expansionProblem, quoteProblem, type TextKind } from './variable-syntax.ts'
 
 export type Read = { readonly value: unknown } | { readonly problem: string }
-
-const enclosedInQuotes = /^(["“”„].*["“”]|['‘’].*['‘’])$/s
-const quoteAtEdge = /^["“”„]|["“”]$/
 
 /** 30.000 and 30,000 mean thirty in one country and thirty thousand in another. */
 const ambiguousNumber = /^-?[1-9]\d{0,2}[.,]\d{3}$/
 
 /** Refuses text that has two readings. Text that fits no type is left for validation to reject. */
-export function readValue(text: string, nodes: readonly SchemaNode[], isSecret: boolean): Read {
+export function readValue(text: string, nodes: readonly SchemaNode[], path: string): Read {
+  const kind = kindOf(path)
   const types = new Set(nodes.map(({ type }) => type))
   const isAny = nodes.some((node) => node.type === undefined && !node['x-nodosum-type'])
   const trimmed = text.trim()
-  const problem = quoteProblem(trimmed, isSecret)
+  const problem = quoteProblem(trimmed, kind)
   if (problem !== undefined) return { problem }
   const json = types.has('object') || types.has('array') || isAny ? readJson(trimmed) : null
   if (json !== null) return json
-  if (types.has('array')) return readList(text, isSecret)
+  if (types.has('array')) return readList(text, kind)
   if (types.has('string')) return { value: choiceOf(trimmed, nodes) ?? text }
   if (types.has('boolean') || (isAny && /^(true|false)$/i.test(trimmed))) {
     if (/^(true|yes|on|1)$/i.test(trimmed)) return { value: true }
@@ -31,14 +30,28 @@ export function readValue(text: string, nodes: readonly SchemaNode[], isSecret: 
 }
 
 /**
- * Quotes around a value may belong to it, or be left over from a file that a shell would have unquoted.
+ * Checks a variable for the syntax of a shell. The content of a `_FILE` is exempt, which lets any value be set.
  *
- * @param isSecret allows a lone quote, with which a generated password may begin or end
+ * @param value what `readValue` has made of the text
  */
-export function quoteProblem(text: string, isSecret: boolean): string | undefined {
-  const isUnbalanced = quoteAtEdge.test(text) && text.split(/["“”„]/).length % 2 === 0
-  if (!enclosedInQuotes.test(text) && (isSecret || !isUnbalanced)) return undefined
-  return 'the value has stray quotes; remove them (docker --env-file and cmd.exe keep quotes)'
+export function shellProblem(text: string, value: unknown, path: string): string | undefined {
+  // In JSON, a # is inside quotes.
+  const isJson = typeof value === 'object' && /^\s*(\{|\[\s*["{])/.test(text)
+  return (isJson ? undefined : commentProblem(text, kindOf(path))) ?? unexpandedIn(value, path)
+}
+
+function unexpandedIn(value: unknown, path: string): string | undefined {
+  if (typeof value === 'string') return expansionProblem(value, kindOf(path))
+  if (typeof value !== 'object' || value === null) return undefined
+  return Object.entries(value)
+    .map(([key, item]) => unexpandedIn(item, Array.isArray(value) ? path : `${path}.${key}`))
+    .find(Boolean)
+}
+
+/** `secret` and `gossipKeys` are plain, because they are base64. PEM text may have comments between its blocks. */
+function kindOf(path: string): TextKind {
+  if (/^(tags\.|configVersion$)/.test(path)) return 'label'
+  return /\.(token|tokens\.\w+|certificate|key|ca)$/.test(path) ? 'password' : 'plain'
 }
 
 function readJson(text: string): Read | null {
@@ -54,9 +67,9 @@ function readJson(text: string): Read | null {
   }
 }
 
-function readList(text: string, isSecret: boolean): Read {
+function readList(text: string, kind: TextKind): Read {
   const items = text.split(/[\s,]+/).filter((item) => item !== '')
-  const problem = items.map((item) => quoteProblem(item, isSecret)).find(Boolean)
+  const problem = items.map((item) => quoteProblem(item, kind)).find(Boolean)
   return problem === undefined ? { value: items } : { problem }
 }
 

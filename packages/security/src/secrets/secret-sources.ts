@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process'
 import type { SecretSource } from '@nodosum/kernel'
-import { redactLocation } from '@nodosum/kernel/internal'
+import { commentProblem, expansionProblem, redactLocation } from '@nodosum/kernel/internal'
 import { decodeText, readSmallFile } from '@nodosum/kernel/node/internal'
 
 /** Maximum size of a file or of a command's output. */
@@ -28,8 +28,10 @@ export function fromEnvironment(name: string): SecretSource {
   return {
     read: () => {
       const text = process.env[name]
-      if (!text)
-        throw new Error(`the environment variable ${redactLocation(name, name)} is not set`)
+      const variable = `the environment variable ${redactLocation(name, name)}`
+      if (!text) throw new Error(`${variable} is not set`)
+      const problem = commentProblem(text, 'password') ?? expansionProblem(text, 'password')
+      if (problem !== undefined) throw new Error(`${variable}: ${problem}`)
       return text
     },
   }
