@@ -188,11 +188,12 @@ export interface Node extends TypedCalls, TopicCalls, EnqueueCalls {
   /**
    * Changes options at run time: `identity`, `access`, `revoked`, `tags`, `configVersion`, `logLevel`,
    * `debugLogSampling`, and the `layers.messaging` options marked hot in the reference. You can pass the whole
-   * configuration; unchanged options are ignored. Applies all changes or none.
+   * configuration; unchanged options are ignored. Applies all changes or none. Omitted options keep their
+   * values, with a few exceptions: new `access.rules` end a dry run, for example (configuration.md).
    *
    * @returns the paths of the changed options
-   * @throws `CONFIG_INVALID` for invalid options or a change that needs a restart (`details.restart` lists
-   * the paths); the errors of `reloadCertificates`; `SHUT_DOWN`
+   * @throws `CONFIG_INVALID` for invalid options, a change that protects less than an environment variable, or
+   * one that needs a restart (`details.restart` lists the paths); the errors of `reloadCertificates`; `SHUT_DOWN`
    */
   reconfigure(changes: Partial<NodeOptions>): Promise<readonly string[]>
   /** Lists and rotates the cluster's gossip keys. */

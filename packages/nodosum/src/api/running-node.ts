@@ -384,7 +384,7 @@ export class RunningNode implements Node {
 
   async #reconfigure(given: Partial<NodeOptions>): Promise<readonly string[]> {
     const changes = this.#layers.ports.worker?.derive(given) ?? given
-    const { next, paths } = hotChanges(this.#config, changes)
+    const { next, paths } = hotChanges(this.#config, changes, this.#layers.ports.environment)
     if (this.#closing !== null) throw closed()
     if (changes.access !== undefined) checkRuleNames(next, this.#implemented())
     return await this.#layers.peerSecurity.reconfigure(next, paths, () => this.#apply(changes))
@@ -393,11 +393,15 @@ export class RunningNode implements Node {
   async #apply(changes: Partial<NodeOptions>): Promise<readonly string[]> {
     const { membership, ports, security, peerSecurity, logger } = this.#layers
     // Recompute, because a concurrent call may have changed the configuration.
-    const changed = hotChanges(this.#config, changes)
-    const { next, identity, logLevel, access, messaging, paths } = changed
+    let changed = hotChanges(this.#config, changes, ports.environment)
     if (this.#closing !== null) throw closed()
-    // This step can fail, so it runs before anything changes.
-    if (identity !== null) await peerSecurity.configureIdentity(next)
+    if (changed.identity !== null) {
+      // This step can fail, so it runs before anything changes.
+      await peerSecurity.configureIdentity(changed.next)
+      // Otherwise this call would bring back the rules, or the dry run, that another one has replaced meanwhile.
+      changed = hotChanges(this.#config, changes, ports.environment)
+    }
+    const { next, logLevel, access, messaging, paths } = changed
     this.#config = next
     this.#label = labelOf(next)
     membership.setTags(announcedTags(next))

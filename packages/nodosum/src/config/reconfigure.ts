@@ -1,7 +1,9 @@
 import { NodosumError } from '@nodosum/kernel'
 import { isPlainObject } from '@nodosum/kernel/internal'
+import type { Environment } from '@nodosum/kernel/node'
 import type { MessagingOptions } from '@nodosum/messaging'
 import { isApplicationOption } from '@nodosum/messaging/internal'
+import { refuseLaxerThanVariables, withEndedRelaxations } from './kept-protections.ts'
 import type { NodeConfig, NodeOptions } from './node-options.ts'
 import { nodeOptions } from './node-schema.ts'
 
@@ -22,12 +24,21 @@ const depthMax = 8
 /**
  * Compares the given options with the current configuration.
  *
- * @throws `CONFIG_INVALID` for invalid options or changes that need a restart (`details.restart` lists the
- * paths)
+ * @param environment the variables that the node started with
+ * @throws `CONFIG_INVALID` for invalid options, changes that protect less than a variable, or changes that need a
+ * restart (`details.restart` lists the paths)
  */
-export function hotChanges(config: NodeConfig, given: unknown): { next: NodeConfig } & HotChanges {
+export function hotChanges(
+  config: NodeConfig,
+  given: Partial<NodeOptions>,
+  environment: Environment = {},
+): { next: NodeConfig } & HotChanges {
   const { signal: _signal, ...current } = config
-  const merged = merge(current, given, 0)
+  const merged = merge(
+    current,
+    isPlainObject(given) ? withEndedRelaxations(config, given, environment) : given,
+    0,
+  )
   const next = nodeOptions.parse(merged)
   // The schema leaves `hubs` unset, which means the same as false.
   const paths = differences(
@@ -38,6 +49,7 @@ export function hotChanges(config: NodeConfig, given: unknown): { next: NodeConf
   )
   const restart = paths.filter((path) => !isHot(path))
   if (restart.length > 0) throw restartRequired(restart)
+  refuseLaxerThanVariables(config, next, given, environment)
   const has = (path: string): boolean =>
     paths.some((one) => one === path || one.startsWith(`${path}.`))
   const messaging = Object.entries(next.layers.messaging).filter(([name]) =>

@@ -104,7 +104,11 @@ async function startWithOptions(
   const setLogLevel = (next: LogLevel): void => {
     level = next
   }
-  const own = config.logger === undefined ? { ...ports, setLogLevel } : ports
+  const own = {
+    ...ports,
+    environment: { ...context.env },
+    ...(config.logger === undefined && { setLogLevel }),
+  }
   const { node } = await startNode(config, logger, own, monitoring)
   return node
 }

@@ -2,7 +2,7 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import type { JobService } from '@nodosum/jobs'
 import type { LockStore, Random, Scheduler } from '@nodosum/kernel'
-import { systemRandom, systemScheduler } from '@nodosum/kernel/node'
+import { type Environment, systemRandom, systemScheduler } from '@nodosum/kernel/node'
 import type { MessagingService } from '@nodosum/messaging'
 import { isFirstDevelopmentEpoch, startEpochRecord } from '@nodosum/quorum/development'
 import { type Credentials, loadCredentials } from '@nodosum/security/internal'
@@ -30,6 +30,8 @@ export interface NodePorts {
   isFirstEpoch(epoch: number, credentials: Credentials): Promise<boolean>
   /** Returns the locks that all nodes of a development or test cluster share. */
   openLocks(credentials: Credentials): LockStore | undefined
+  /** The variables that overrode the options at the start. */
+  readonly environment?: Environment
   /** Absent if the user passed a logger. */
   setLogLevel?(level: LogLevel): void
   /** Called with the messaging service before it is used. */
