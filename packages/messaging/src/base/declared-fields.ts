@@ -1,16 +1,28 @@
-/** Keeps the fields that a schema strips in this process. The receiver applies the transforms, so the rest stays as it is. */
-import { isDeepStrictEqual, types } from 'node:util'
+/**
+ * Keeps the fields that a schema neither reads nor returns in this process. The receiver applies the transforms, so the
+ * rest stays as it is. Decision 0072 has the reasons.
+ */
 import type { EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
-import { isBytes, isPlainArray, isPlainObject } from '@nodosum/kernel/internal'
+import { isPlainObject } from '@nodosum/kernel/internal'
+import { FieldReads, reporting } from './field-reads.ts'
+import {
+  depthMax,
+  type Fields,
+  isSameOutput,
+  isSealed,
+  itemsOf,
+  lacksFields,
+  mapItems,
+} from './parsed-shape.ts'
 import { type Schema, type ValidationResult, validate } from './standard-schema.ts'
 
-type Fields = Record<string, unknown>
 /** Builds what takes the place of an object that has lost fields. */
-type Replace = (rest: Fields, omitted: readonly string[]) => Fields
+type Replace = (rest: Fields, omitted: Fields) => Fields
+/** Yields each value to parse, so that the same steps serve synchronous and asynchronous schemas. */
+type Search = Generator<unknown, unknown, ValidationResult>
 
-/** Ends the walk of a cycle before the stack overflows. */
-const depthMax = 1_000
 const keepRest: Replace = (rest) => rest
+const rejected: ValidationResult = { value: undefined, issues: [] }
 
 /**
  * Validates a value that is about to be sent or stored. The result's `value` is what to encode, without awaiting
@@ -26,125 +38,123 @@ export function validateOutgoing(
 ): ValidationResult | Promise<ValidationResult> {
   const prepared = codec.prepare(value)
   const data = codec.dataOf(prepared)
+  // What `prepare` has left as it is has no fields, or cannot be encoded.
+  const hasFields = data !== prepared
   const validation = validate(schema, data, root, codec.originalOf(prepared))
   if (validation instanceof Promise)
-    return declaredSnapshot(codec, schema, codec.take(prepared, root), validation)
+    return declaredSnapshot(codec, schema, codec.take(prepared, root), hasFields, validation)
   if (validation.issues !== null) return validation
-  // What `prepare` has left as it is has no fields, or cannot be encoded.
-  const declared = data === prepared ? data : declaredNow(schema, data, validation.value)
+  const declared = hasFields ? declaredNow(schema, data, validation.value) : data
   return { value: declared === data ? prepared : codec.prepare(declared), issues: null }
 }
 
 /** Returns the declared part of data that the schema has parsed synchronously. */
 export function declaredNow(schema: Schema, data: unknown, parsed: unknown): unknown {
-  const declared = declaredPart(schema, data, parsed)
-  return declared instanceof Promise ? data : declared
+  if (!lacksFields(data, parsed, 0)) return data
+  const search = declaredPart(data, parsed)
+  let step = search.next()
+  while (!step.done) {
+    const validation = validate(schema, step.value, 'value')
+    // Zod answers with a promise if a transform throws.
+    step = search.next(validation instanceof Promise ? rejected : validation)
+  }
+  return step.value
 }
 
 /** Returns the declared part of data that nobody else refers to, or all of it if the schema rejects it. */
 export async function declaredLater(schema: Schema, data: unknown): Promise<unknown> {
   const validation = await validate(schema, data, 'value')
   if (validation.issues !== null) return data
-  return validation.declared ?? (await declaredPart(schema, data, validation.value))
+  return validation.declared ?? (await searchLater(schema, data, validation.value))
+}
+
+async function searchLater(schema: Schema, data: unknown, parsed: unknown): Promise<unknown> {
+  if (!lacksFields(data, parsed, 0)) return data
+  const search = declaredPart(data, parsed)
+  let step = search.next()
+  while (!step.done) step = search.next(await validate(schema, step.value, 'value'))
+  return step.value
 }
 
 async function declaredSnapshot(
   codec: PayloadCodec,
   schema: Schema,
   snapshot: EncodedPayload,
+  hasFields: boolean,
   validation: Promise<ValidationResult>,
 ): Promise<ValidationResult> {
   const first = await validation
   if (first.issues !== null) return first
   const whole = { value: snapshot, issues: null }
   const shape = first.declared ?? first.value
-  if (!isPlainObject(shape) && !Array.isArray(shape)) return whole
+  if (!hasFields || isSealed(shape)) return whole
   try {
     const data = codec.decode(snapshot.bytes, snapshot.cbor)
-    const rest = withoutAbsent(data, shape, keepRest, 0)
-    if (rest === data) return whole
-    if (first.declared !== undefined) return { value: codec.take(rest, 'value'), issues: null }
+    if (!lacksFields(data, shape, 0)) return whole
+    if (first.declared !== undefined)
+      return { value: codec.take(withoutAbsent(data, shape, keepRest, 0), 'value'), issues: null }
     // The first output may share objects with the caller, who may have changed them since.
     const { value, issues } = await validate(schema, data, 'value')
     if (issues !== null) return { value: undefined, issues }
-    const declared = await declaredPart(schema, data, value)
+    const declared = await searchLater(schema, data, value)
     return declared === data ? whole : { value: codec.take(declared, 'value'), issues: null }
   } catch {
     return { value: undefined, issues: ['the payload could not be decoded'] }
   }
 }
 
-/** Leaves out the fields that `parsed` lacks, unless the receiver would then parse another value. */
-function declaredPart(schema: Schema, data: unknown, parsed: unknown): unknown {
+/** Finds what the receiver needs of `data` to get `parsed`, which lacks some of its fields. */
+function* declaredPart(data: unknown, parsed: unknown): Search {
+  const givesParsed = ({ value, issues }: ValidationResult): boolean =>
+    issues === null && isSameOutput(parsed, value)
   const rest = withoutAbsent(data, parsed, keepRest, 0)
-  if (rest === data) return data
-  return after(validate(schema, rest, 'value'), ({ value, issues }) => {
-    if (issues !== null) return data
-    if (isTransparent(parsed, undefined, 0) && isDeepStrictEqual(value, parsed)) return rest
-    // Outputs also differ by a default such as a random id. A field that the schema never asks for is not the cause.
-    let isAsked = false
-    const watched = withoutAbsent(
-      data,
-      parsed,
-      watching(() => (isAsked = true)),
-      0,
-    )
-    return after(validate(schema, watched, 'value'), (last) =>
-      // The walk asks for every field of an object that the output has kept.
-      last.issues === null && isTransparent(last.value, rest, 0) && !isAsked ? rest : data,
-    )
-  })
+  // A filtered list, for example, has no counterpart in the output that shows its fields.
+  const isReshaped = lacksFields(rest, parsed, 0)
+
+  // Some libraries copy every field before they strip, so only the outcome shows what they need.
+  let kept = data
+  if (rest !== data) {
+    const trial = withoutAbsentWatched(data, parsed)
+    if (givesParsed(yield trial.view)) kept = rest
+    if (!isReshaped && (kept === rest || trial.isAllAskedFor())) return kept
+  }
+
+  // Outputs also differ by a random default, or cannot be compared. A field that is never read is not the cause.
+  const reads = new FieldReads(kept, parsed)
+  const { value, issues } = yield reads.view
+  if (issues === null) return reads.needed(value)
+
+  // The schema cannot parse a proxy, as with `structuredClone`.
+  return kept !== rest && givesParsed(yield rest) ? rest : kept
 }
 
-function after(
-  validation: ValidationResult | Promise<ValidationResult>,
-  next: (result: ValidationResult) => unknown,
-): unknown {
-  return validation instanceof Promise ? validation.then(next) : next(validation)
-}
-
-/** Reports each access whose answer the omitted fields would have changed. */
-function watching(report: () => void): Replace {
-  return (rest, omitted) => {
-    const ask = (name: string | symbol): Fields => {
-      if (omitted.includes(name as string)) report()
-      return rest
-    }
-    return new Proxy(rest, {
-      get: (_, name) => Reflect.get(ask(name), name),
-      has: (_, name) => Reflect.has(ask(name), name),
-      getOwnPropertyDescriptor: (_, name) => Reflect.getOwnPropertyDescriptor(ask(name), name),
-      ownKeys: () => {
-        report()
-        return Reflect.ownKeys(rest)
-      },
-    })
+/** Also tells whether the schema has missed every absent field, as after a rename. Then no field is unread. */
+function withoutAbsentWatched(
+  data: unknown,
+  parsed: unknown,
+): { view: unknown; isAllAskedFor(): boolean } {
+  const unasked: Set<string>[] = []
+  let hasInnerFields = false
+  const watch: Replace = (rest, omitted) => {
+    const names = new Set(Object.keys(omitted))
+    unasked.push(names)
+    hasInnerFields ||= Object.values(omitted).some((field) => lacksFields(field, undefined, 0))
+    return reporting(rest, (name) => names.delete(name))
+  }
+  return {
+    view: withoutAbsent(data, parsed, watch, 0),
+    isAllAskedFor: () => !hasInnerFields && unasked.every(({ size }) => size === 0),
   }
 }
 
 /** Copies only the containers that lose a field, so it returns `input` itself if the output has them all. */
 function withoutAbsent(input: unknown, output: unknown, replace: Replace, depth: number): unknown {
   if (input === output || typeof input !== 'object' || depth === depthMax) return input
-  if (Array.isArray(input)) {
-    if (!Array.isArray(output) || input.length !== output.length) return input
-    let copy = input
-    for (let at = 0; at < input.length; at++) {
-      const kept = withoutAbsent(input[at], output[at], replace, depth + 1)
-      if (Object.is(kept, input[at])) continue
-      if (copy === input) copy = input.slice()
-      copy[at] = kept
-    }
-    return copy
-  }
-  if (isPlainObject(input) && isPlainObject(output))
-    return fieldsWithoutAbsent(input as Fields, output as Fields, replace, depth)
-  // Only state has maps and sets.
-  const areMaps = types.isMap(input) && types.isMap(output)
-  if (!areMaps && !(types.isSet(input) && types.isSet(output))) return input
-  const items = [...(input as Iterable<unknown>)]
-  const kept = withoutAbsent(items, [...(output as Iterable<unknown>)], replace, depth + 1)
-  if (kept === items) return input
-  return areMaps ? new Map(kept as [unknown, unknown][]) : new Set(kept as unknown[])
+  if (isPlainObject(input))
+    return isPlainObject(output) ? fieldsWithoutAbsent(input, output, replace, depth) : input
+  const [items, others] = [itemsOf(input), itemsOf(output)]
+  if (items === null || others?.length !== items.length) return input
+  return mapItems(input, items, (item, at) => withoutAbsent(item, others[at], replace, depth + 1))
 }
 
 function fieldsWithoutAbsent(
@@ -153,41 +163,19 @@ function fieldsWithoutAbsent(
   replace: Replace,
   depth: number,
 ): Fields {
-  let changed: Fields | null = null
-  let omitted: string[] | null = null
+  const rest: Fields = {}
+  let omitted: Fields | null = null
+  let isChanged = false
   for (const name in input) {
     const field = input[name]
-    if (!Object.hasOwn(output, name)) {
-      omitted ??= []
-      omitted.push(name)
-    } else if (typeof field === 'object') {
-      const kept = withoutAbsent(field, output[name], replace, depth + 1)
-      if (kept === field) continue
-      changed ??= { ...input }
-      changed[name] = kept
+    if (Object.hasOwn(output, name)) {
+      rest[name] = withoutAbsent(field, output[name], replace, depth + 1)
+      isChanged ||= !Object.is(rest[name], field)
+    } else {
+      omitted ??= {}
+      omitted[name] = field
     }
   }
-  if (omitted === null) return changed ?? input
-  const rest: Fields = {}
-  for (const name in input) if (Object.hasOwn(output, name)) rest[name] = (changed ?? input)[name]
-  return replace(rest, omitted)
-}
-
-/**
- * Whether an output hides nothing, as a closure or an instance's private state can. An instance in the place of a
- * string or number of `input`, such as a decimal, counts as made of that.
- */
-function isTransparent(value: unknown, input: unknown, depth: number): boolean {
-  if (typeof value !== 'object' || value === null) return typeof value !== 'function'
-  if (depth === depthMax) return false
-  if (isPlainObject(value) || isPlainArray(value)) {
-    return Object.entries(value).every(([name, item]) =>
-      isTransparent(item, (input as Fields | undefined)?.[name], depth + 1),
-    )
-  }
-  if (types.isMap(value) || types.isSet(value))
-    return isTransparent([...value], undefined, depth + 1)
-  return (
-    types.isDate(value) || isBytes(value) || typeof input === 'string' || typeof input === 'number'
-  )
+  if (omitted !== null) return replace(rest, omitted)
+  return isChanged ? rest : input
 }
