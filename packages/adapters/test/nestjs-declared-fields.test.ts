@@ -124,6 +124,12 @@ it.each<[string, new () => object, object, object?]>([
     { id: 1 },
     { transformOptions: { excludeExtraneousValues: true } },
   ],
+  [
+    'an exposed field below ES2022',
+    classOf({ id: [Expose()] }, undefined, 'ES2021'),
+    { id: 1 },
+    { transformOptions: { excludeExtraneousValues: true } },
+  ],
 ])('sends %s, and nothing else', async (_, type, declared, options) => {
   const node = await start(testing({}))
   node.implement(open.implement({ ask: (given) => given, load: () => null, work: () => null }))
@@ -134,15 +140,51 @@ it.each<[string, new () => object, object, object?]>([
 
 it.each<[string, new () => object, object?]>([
   ['with whitelist: false', User, { whitelist: false }],
-  ['whose class shows no field', classOf({})],
-  ['whose class may have a field without a validator, below ES2022', OldUser],
-  ['whose class extends a mapped type', classOf({ id: [Allow()] }, OldUser)],
+  ['of a mapped type, with whitelist: false', OldUser, { whitelist: false }],
   ['whose transform reads every field', classOf({ all: from((all) => Object.keys(all)) })],
 ])('sends a value whole %s', async (_, type, options) => {
   const node = await start(testing({}))
   node.implement(open.implement({ ask: (given) => given, load: () => null, work: () => null }))
   const given = { name: 'Ada', more: 1 }
   expect(await node.request(shopWith(dto(type, options)).ask, given)).toEqual(given)
+})
+
+it.each<[string, new () => object]>([
+  ['shows no field', classOf({})],
+  ['may have a field without a validator, below ES2022', OldUser],
+  ['extends a mapped type', classOf({ id: [Allow()] }, OldUser)],
+])('refuses a field at the sender if the class %s', async (_, type) => {
+  const node = await start(testing({}))
+  const shop = shopWith(dto(type))
+  const given = { name: 'Ada', more: 1 }
+  node.implement(shop.implement({ ask: (got) => got, load: () => given, work: () => null }))
+  const refusal = {
+    code: 'ERR_NODOSUM_PAYLOAD_INVALID',
+    message: expect.stringMatching(/\.more: .*whitelist: true.*whitelist: false to send them/),
+  }
+  await expect(node.request(shop.ask, given)).rejects.toMatchObject(refusal)
+  await expect(node.enqueue(shop.work, given)).rejects.toMatchObject(refusal)
+  await expect(node.request(open.load, null)).rejects.toHaveProperty(
+    'details.remoteCode',
+    refusal.code,
+  )
+  // An older sender has no such check.
+  expect(await node.request(open.ask, given)).toEqual(given)
+})
+
+it('sends a mapped type that has only the fields that it shows', async () => {
+  const node = await start(testing({}))
+  node.implement(open.implement({ ask: (given) => given, load: () => null, work: () => null }))
+  expect(await node.request(shopWith(dto(OldUser)).ask, { name: 'Ada' })).toEqual({ name: 'Ada' })
+})
+
+it('refuses a field of a nested class that whitelist does not reach', async () => {
+  const node = await start(testing({}))
+  const Team = classOf({ lead: [Allow(), Type(() => OldUser)] })
+  const { work } = shopWith(dto(Team, { whitelist: true }))
+  await expect(node.enqueue(work, { lead: { name: 'Ada', hash: 'secret' } })).rejects.toThrow(
+    /payload\.lead\.hash: .*@ValidateNested/,
+  )
 })
 
 it('hides from the handler the undeclared fields of an older sender', async () => {

@@ -22,13 +22,17 @@ type Fields<T> = { [K in keyof T as T[K] extends (...args: never) => unknown ? n
 const remedy = 'give dto() a class without them, or send the untransformed plain object'
 const transformedTwice = `@Transform or @Expose would change this instance again; ${remedy}`
 const mayBeTransformedTwice = `if @Transform or @Expose has changed this instance again, ${remedy}`
+const cannotShow = 'its class cannot show whether it declares this field'
+const chooseWhitelist = `${cannotShow}; give dto() whitelist: true to drop fields without a validator, or whitelist: false to send them`
+const beyondWhitelist = `${cannotShow}, and whitelist does not reach it; add @ValidateNested() to the field that holds the object`
 
 /**
  * Turns a DTO class into a schema. Nest's `ValidationPipe` checks the value, and the handler receives an
  * instance of the class. It needs class-validator and class-transformer.
  *
  * Fields that the class does not declare are neither sent nor stored, unless `whitelist` is false. Some classes
- * do not show all their fields at run time, such as mapped types and those compiled below ES2022. They need `whitelist: true`.
+ * do not show all their fields at run time, such as mapped types and those compiled below ES2022. The sender
+ * refuses a field that such a class does not show, unless `whitelist` says whether to drop it or to send it.
  *
  * An instance may have been through a pipe already, so the sender rejects one that the class would change. It accepts
  * trimming, a change of case, a default, and text that becomes the date or number that it spells, if a second transform
@@ -42,6 +46,7 @@ export function dto<T extends object>(
   if (typeof type !== 'function') throw invalid(`dto() takes a class, not ${typeof type}`)
   const pipeOptions = { ...options, transform: true, exceptionFactory: (all: unknown) => all }
   const pipe = new DeclaredFieldsPipe(type, pipeOptions)
+  const unknownField = options.whitelist ? beyondWhitelist : chooseWhitelist
   const anyPipe = new ValidationPipe({
     ...pipeOptions,
     whitelist: false,
@@ -96,9 +101,14 @@ export function dto<T extends object>(
           return { issues: [{ message: `must be an object with the fields of ${type.name}` }] }
         const original = context?.libraryOptions?.nodosumOriginal
         try {
-          const { result, declared } = await pipe.parse(value)
-          // The sender cannot read from an instance which fields it may leave out.
-          const success = { value: result as T, nodosumDeclared: declared }
+          const { result, declared, unknown } = await pipe.parse(value)
+          const success = {
+            value: result as T,
+            // The sender cannot read from an instance which fields it may leave out.
+            nodosumDeclared: declared,
+            // A receiver accepts these fields, which an older sender or a stored job may have.
+            nodosumSenderIssues: unknown.map((path) => ({ message: unknownField, path })),
+          }
           if (original === undefined) return success
           const field = await harmfulChange(original, value, success.value)
           return field === undefined

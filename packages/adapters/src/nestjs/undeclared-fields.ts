@@ -29,7 +29,13 @@ export interface Parsed {
   readonly result: unknown
   /** The part of the value that gives this result, unless it is the whole. */
   readonly declared?: object
+  /** The fields that may or may not be declared. Both dropping and sending one could be wrong. */
+  readonly unknown: readonly Path[]
 }
+
+/** `unknown` is a field that a class may declare without showing it at run time. */
+type Declaration = 'declared' | 'undeclared' | 'unknown'
+type Findings = Record<Exclude<Declaration, 'declared'>, Path[]>
 
 /**
  * The pipe's own `whitelist` would also drop a field of the class that has no validator, and cannot tell which fields
@@ -52,10 +58,13 @@ export class DeclaredFieldsPipe extends ValidationPipe {
     // The caller may change its object meanwhile, and class-transformer deletes discriminators from its input.
     const value = copyOf(given)
     const result = await this.#run(copyOf(value))
-    if (this.#options.whitelist === false) return { result }
+    if (this.#options.whitelist === false) return { result, unknown: [] }
     this.#validator ??= (await this.loadValidator(this.#options.validatorPackage)) as ClassValidator
-    const undeclared = this.#undeclared(value, result, [])
-    if (undeclared.length === 0) return { result }
+    const findings: Findings = { undeclared: [], unknown: [] }
+    this.#inspect(value, result, [], findings)
+    const { undeclared, unknown } = findings
+    const whole = { result, unknown }
+    if (undeclared.length === 0) return whole
 
     // Hidden fields are not copied to the instance, but a decorator that asks for one by name still gets it.
     const [watched, declared] = [copyOf(value), copyOf(value)]
@@ -79,10 +88,10 @@ export class DeclaredFieldsPipe extends ValidationPipe {
       const isAlike =
         changed.size === 0 ||
         changed.isSubsetOf(differences(result, await this.#run(copyOf(value)), []))
-      return isAlike ? { result: part, declared } : { result }
+      return isAlike ? { result: part, declared, unknown } : whole
     } catch {
       // A rule needs one of the fields.
-      return { result }
+      return whole
     }
   }
 
@@ -90,34 +99,39 @@ export class DeclaredFieldsPipe extends ValidationPipe {
     return this.transform(value, { type: 'body', metatype: this.#type })
   }
 
-  #undeclared(value: unknown, result: unknown, path: Path): Path[] {
-    if (!isContainer(value) || typeof result !== 'object' || result === null) return []
-    if (Array.isArray(value) !== Array.isArray(result)) return []
-    const declares = isInstance(result) ? this.#declarationsOf(result as Fields) : null
-    return Object.entries(value).flatMap(([name, field]) =>
-      declares?.(name) === false
-        ? [[...path, name]]
-        : this.#undeclared(field, (result as Fields)[name], [...path, name]),
-    )
+  #inspect(value: unknown, result: unknown, path: Path, findings: Findings): void {
+    if (!isContainer(value) || typeof result !== 'object' || result === null) return
+    if (Array.isArray(value) !== Array.isArray(result)) return
+    const declarationOf = isInstance(result) ? this.#declarationsOf(result as Fields) : null
+    for (const [name, field] of Object.entries(value)) {
+      const declaration = declarationOf?.(name) ?? 'declared'
+      if (declaration === 'declared')
+        this.#inspect(field, (result as Fields)[name], [...path, name], findings)
+      else findings[declaration].push([...path, name])
+    }
   }
 
   /** Returns null if the class shows no declarations, as one that a transform builds, such as a decimal. */
-  #declarationsOf(instance: Fields): ((name: string) => boolean) | null {
+  #declarationsOf(instance: Fields): ((name: string) => Declaration) | null {
     const prototype: object = Object.getPrototypeOf(instance)
     const { validated, initial, isComplete } = this.#fieldsOf(prototype)
     const isDecorated = (name: string): boolean =>
       validated.has(name) || Reflect.hasMetadata('design:type', prototype, name)
     const isDto =
       validated.size > 0 ||
-      Object.keys(instance).some(isDecorated) ||
-      (instance instanceof this.#type && Object.keys(initial).length > 0)
+      instance instanceof this.#type ||
+      Object.keys(instance).some(isDecorated)
     if (!isDto) return null
     return (name) => {
       // A setter.
-      if (name in prototype) return true
+      if (name in prototype) return 'declared'
       // Removed by `@Exclude` or `whitelist`.
-      if (instance[name] === undefined && initial[name] === undefined) return false
-      return !isComplete || isDecorated(name) || Object.hasOwn(initial, name)
+      if (instance[name] === undefined && initial[name] === undefined) return 'undeclared'
+      if (isDecorated(name) || Object.hasOwn(initial, name)) return 'declared'
+      if (isComplete) return 'undeclared'
+      // With these options, an instance gets only the fields that have `@Expose`.
+      const { excludeExtraneousValues, strategy } = this.#options.transformOptions ?? {}
+      return excludeExtraneousValues || strategy === 'excludeAll' ? 'declared' : 'unknown'
     }
   }
 

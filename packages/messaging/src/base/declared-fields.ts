@@ -85,6 +85,7 @@ async function declaredSnapshot(
 ): Promise<ValidationResult> {
   const first = await validation
   if (first.issues !== null) return first
+  if (first.senderIssues) return { value: undefined, issues: first.senderIssues }
   const whole = { value: snapshot, issues: null }
   const shape = first.declared ?? first.value
   if (!hasFields || isSealed(shape)) return whole

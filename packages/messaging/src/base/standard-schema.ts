@@ -19,6 +19,8 @@ export type ValidationResult =
       readonly issues: null
       /** The part of the input that gives this output, if an async schema names it as `nodosumDeclared`. */
       readonly declared?: unknown
+      /** Why a sender must refuse an input that a receiver accepts, if that schema has `nodosumSenderIssues`. */
+      readonly senderIssues?: readonly string[] | null
     }
   | { readonly value: undefined; readonly issues: readonly string[] }
 
@@ -63,10 +65,22 @@ export function validate(
   return Promise.resolve(result).then(
     (later) =>
       'nodosumDeclared' in later && later.issues === undefined
-        ? { value: later.value, issues: null, declared: later.nodosumDeclared }
+        ? declaringResult(later, root)
         : toValidationResult(later, root),
     (error: unknown) => thrownToResult(root, error),
   )
+}
+
+/** What `dto()` of the NestJS adapter adds to a result, because only its class knows which fields are declared. */
+interface DeclaringSuccess extends StandardSchemaV1.SuccessResult<unknown> {
+  readonly nodosumDeclared: unknown
+  readonly nodosumSenderIssues?: readonly StandardSchemaV1.Issue[]
+}
+
+function declaringResult(result: DeclaringSuccess, root: string): ValidationResult {
+  const { value, nodosumDeclared: declared, nodosumSenderIssues: issues = [] } = result
+  const senderIssues = issues.length === 0 ? null : toValidationResult({ issues }, root).issues
+  return { value, issues: null, declared, senderIssues }
 }
 
 function toValidationResult(
