@@ -13,6 +13,7 @@ export {
   jobFailure,
   keyMovedFailure,
   keyReused,
+  keyReusedMessage,
   postponementMsOf,
   ReadyFailure,
   RemoteError,
@@ -46,8 +47,10 @@ export type { NodeContext } from './base/node-context.ts'
 export {
   type GivenKey,
   type JobKey,
+  type KeyCaller,
   type KeyedWork,
   type OnMocked,
+  type RecordedCaller,
   type ScopedKey,
   type TransactionBinder,
   withBoundTransaction,

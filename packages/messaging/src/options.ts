@@ -360,7 +360,7 @@ export const messagingOptions: OptionTable<MessagingOptions> = defineOptions({
       .max(64)
       .optional()
       .describe(
-        'Further headers and `locals` that name a caller, besides the usual names of a tenant, user or account. A call that repeats an idempotency key with other values for them fails with IDEMPOTENCY_KEY_REUSED.',
+        'Further headers and `locals` that name a caller, besides the usual names of a tenant, user or account. A call that repeats an idempotency key with other values for them fails with IDEMPOTENCY_KEY_REUSED. Without this option, a repeat that has none of the usual names must have the same headers, apart from trace and request ids. An empty list turns that off too.',
       ),
     idempotencyBytesMax: bytes({
       default: 67_108_864,

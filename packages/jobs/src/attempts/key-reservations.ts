@@ -4,11 +4,13 @@ import type { Directory } from '@nodosum/messaging'
 import {
   type Environment,
   type JobKey,
+  type KeyCaller,
   type KeyedWork,
   type KeyVerdict,
   membersOf,
   ownerInGroup,
   ReadyFailure,
+  type RecordedCaller,
 } from '@nodosum/messaging/internal'
 import type { Host, JobChannel, KeyRelease } from '../workers/job-channel.ts'
 import { interruptionError } from './job-frames.ts'
@@ -42,7 +44,7 @@ interface KeyReservationsDependencies
 interface Granted {
   readonly worker: NodeId
   readonly ticket: number
-  end(isDone: boolean | null, caller?: string): void
+  end(isDone: boolean | null, caller: RecordedCaller): void
 }
 
 /** Lets a job run on any worker, while the owner of its idempotency key stays the one place that reserves the key. */
@@ -84,7 +86,7 @@ export class KeyReservations {
     if (owner === undefined || owner === self) return await work.run()
     if (this.#silent.has(owner)) throw this.#busy()
     const ticket = ++this.#tickets
-    const release = (caller: string | null): void =>
+    const release = (caller: KeyCaller | null): void =>
       // If this fails, the end of the session releases the key.
       void this.#dependencies.channel
         .send(owner, {
@@ -92,7 +94,7 @@ export class KeyReservations {
           id,
           ticket,
           isDone: caller !== null,
-          ...(caller !== null && { caller }),
+          ...(caller !== null && { caller: caller.name, headersHash: caller.headers }),
         })
         .catch(() => undefined)
     const asking = this.#ask(owner, { kind: 'reserve', id, ticket, withCaller: true, ...key })
@@ -105,9 +107,9 @@ export class KeyReservations {
       })
     }
     if (verdict === null || verdict === 'busy') throw this.#busy()
-    if (verdict === 'done') return await work.repeat(undefined)
+    if (verdict === 'done') return await work.repeat({})
     if (typeof verdict === 'object' && 'doneFor' in verdict) {
-      return await work.repeat(verdict.doneFor, () => {
+      return await work.repeat({ name: verdict.doneFor, headers: verdict.headersHash }, () => {
         if (verdict.failure !== undefined) throw new ReadyFailure(verdict.failure)
       })
     }
@@ -135,7 +137,7 @@ export class KeyReservations {
   release(message: KeyRelease, worker: NodeId): void {
     const granted = this.#granted.get(message.id)
     if (granted?.worker === worker && granted.ticket === message.ticket)
-      this.#end(message.id, message.isDone, message.caller)
+      this.#end(message.id, message.isDone, { name: message.caller, headers: message.headersHash })
   }
 
   /** Call before an attempt. The store starts one only when the earlier one is over. */
@@ -155,7 +157,7 @@ export class KeyReservations {
     return interruptionError({ kind: 'postponed', why: 'key-busy', delayMs: waitMs })
   }
 
-  #end(id: string, isDone: boolean | null, caller?: string): void {
+  #end(id: string, isDone: boolean | null, caller: RecordedCaller = {}): void {
     this.#granted.get(id)?.end(isDone, caller)
     this.#granted.delete(id)
   }

@@ -6,14 +6,23 @@ import {
   NodosumError,
   type SqlClient,
 } from '@nodosum/kernel'
-import { quoting, sleep } from '@nodosum/kernel/internal'
-import type { GivenKey, KeyedWork, OnMocked } from '@nodosum/messaging/internal'
+import { sleep } from '@nodosum/kernel/internal'
+import {
+  type GivenKey,
+  type KeyCaller,
+  type KeyedWork,
+  keyReusedMessage,
+  type OnMocked,
+  type RecordedCaller,
+} from '@nodosum/messaging/internal'
 import type { OutboxDependencies } from '../ports.ts'
 import { recordGraceMs } from '../records/job-status.ts'
 import { requireTransactions } from '../store/require-shared.ts'
 
 const recordRetryMs = 500
 const recordAttemptsMax = 60
+
+type CallerScope = 'caller' | 'headers'
 
 interface IdempotencyKeysDependencies
   extends Pick<OutboxDependencies, 'store' | 'self' | 'options' | 'scheduler'> {
@@ -31,7 +40,8 @@ export class IdempotencyKeys {
 
   /** Like `onceForCall`, for work that has no caller. */
   once(handled: GivenKey, run: () => unknown): Promise<void> {
-    return this.onceForCall(handled, { caller: '', run, repeat: () => undefined })
+    const caller = { name: '', headers: undefined }
+    return this.onceForCall(handled, { caller, run, repeat: () => undefined })
   }
 
   /**
@@ -47,10 +57,8 @@ export class IdempotencyKeys {
     const { store, nowMs, onError } = this.#dependencies
     const row = this.#rowOf(handled)
     const known = await store.fingerprintOf(row.application, row.key, this.#sinceMs)
-    if (known === handled.fingerprint) {
-      const first = await store.fingerprintOf(callerScopeOf(row), row.key, this.#sinceMs)
-      return void (await work.repeat(first ?? undefined))
-    }
+    if (known === handled.fingerprint)
+      return void (await work.repeat(await this.#firstCallerOf(row)))
     if (known !== null) throw reuseError(handled)
     await work.run()
     const { caller } = work
@@ -59,7 +67,7 @@ export class IdempotencyKeys {
     await this.#persist(async () => {
       const times = { nowMs: nowMs(), sinceMs: this.#sinceMs }
       // This comes first, so that a repeat which finds the key also finds its caller.
-      if (caller !== '') await store.recordKey(callerRowOf(row, caller), times)
+      for (const each of callerRowsOf(row, caller)) await store.recordKey(each, times)
       await store.recordKey(row, times)
     }).catch(onError)
   }
@@ -126,19 +134,36 @@ export class IdempotencyKeys {
     const transactions = requireTransactions(store, 'context.firstTime(transaction)')
     const times = { nowMs: nowMs(), sinceMs: 0 }
     const row = this.#rowOf(handled)
-    const known = await store.recordKey(row, times, transaction as SqlClient)
-    if (known !== null && known !== handled.fingerprint) throw keyReusedError(handled)
-    const undoIfMocked = (scope: string): void => {
-      onMocked?.(() => transactions.undoMockedRecord(scope, { key: row.key }))
+    const record = async (each: HandledKey): Promise<string | null> => {
+      const first = await store.recordKey(each, times, transaction as SqlClient)
+      if (first === null)
+        onMocked?.(() => transactions.undoMockedRecord(each.application, { key: each.key }))
+      return first
     }
-    if (known === null) undoIfMocked(row.application)
+    const known = await record(row)
+    if (known !== null && known !== handled.fingerprint) throw keyReusedError(handled)
     const { caller = null } = handled
-    if (caller === null || (caller === '' && known === null)) return known === null
+    if (caller === null) return known === null
+    if (known === null) {
+      for (const each of callerRowsOf(row, caller)) await record(each)
+      return true
+    }
     // Only a write can use the transaction, and a read outside it could wait for the pool forever.
-    const first = await store.recordKey(callerRowOf(row, caller), times, transaction as SqlClient)
-    if (first === null) undoIfMocked(callerScopeOf(row))
-    else if (known !== null && first !== caller) throw keyReusedError(handled)
-    return known === null
+    if (caller.headers !== undefined) {
+      // The empty hash stands for a missing row, so that a stranger's headers cannot lock out the first caller.
+      const headers = await record(callerRowOf(row, 'headers', ''))
+      if (headers && headers !== caller.headers) throw keyReusedError(handled, 'headers')
+    }
+    const name = await record(callerRowOf(row, 'caller', caller.name))
+    if (name !== null && name !== caller.name) throw keyReusedError(handled)
+    return false
+  }
+
+  async #firstCallerOf(row: HandledKey): Promise<RecordedCaller> {
+    const read = (scope: CallerScope): Promise<string | null> =>
+      this.#dependencies.store.fingerprintOf(callerScopeOf(row, scope), row.key, this.#sinceMs)
+    const name = (await read('caller')) ?? undefined
+    return name ? { name } : { name, headers: (await read('headers')) || undefined }
   }
 
   #rowOf({ application, key, fingerprint, isPinned }: GivenKey): HandledKey {
@@ -157,20 +182,21 @@ export class IdempotencyKeys {
   }
 }
 
-/** A key's caller has a row of its own, because earlier releases compare the key's fingerprint as a whole. */
-function callerRowOf(row: HandledKey, caller: string): HandledKey {
-  return { application: callerScopeOf(row), key: row.key, fingerprint: caller }
+/** Each hash of a key's caller has a row of its own, because earlier releases compare a fingerprint as a whole. */
+function callerRowOf(row: HandledKey, scope: CallerScope, fingerprint: string): HandledKey {
+  return { application: callerScopeOf(row, scope), key: row.key, fingerprint }
 }
 
-function callerScopeOf({ application }: HandledKey): string {
-  return `${application} (caller)`
+function callerScopeOf({ application }: HandledKey, scope: CallerScope): string {
+  return `${application} (${scope})`
 }
 
-function keyReusedError({ application, key }: HandledKey): NodosumError {
-  const message = quoting(
-    'idempotency key ',
-    key,
-    ` of ${application} was already used with a different payload, method or caller`,
-  )
-  return new NodosumError('ERR_NODOSUM_IDEMPOTENCY_KEY_REUSED', message)
+/** An empty hash gets no row, so that a job without headers costs one write. */
+function callerRowsOf(row: HandledKey, { name, headers }: KeyCaller): HandledKey[] {
+  if (name !== '') return [callerRowOf(row, 'caller', name)]
+  return headers ? [callerRowOf(row, 'headers', headers)] : []
+}
+
+function keyReusedError(key: HandledKey, differs: 'call' | 'headers' = 'call'): NodosumError {
+  return new NodosumError('ERR_NODOSUM_IDEMPOTENCY_KEY_REUSED', keyReusedMessage(key, differs))
 }

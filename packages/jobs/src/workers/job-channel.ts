@@ -17,8 +17,10 @@ export interface KeyRelease {
   readonly id: string
   readonly ticket: number
   readonly isDone: boolean
-  /** Who has used the key. */
+  /** Who has used the key: `KeyCaller.name`. */
   readonly caller?: string
+  /** `KeyCaller.headers`. 669b96c8 neither sends nor keeps it. */
+  readonly headersHash?: string | undefined
 }
 
 /**

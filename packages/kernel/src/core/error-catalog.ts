@@ -266,9 +266,9 @@ const entries = {
   ERR_NODOSUM_IDEMPOTENCY_KEY_REUSED: {
     class: 'permanent',
     meaning:
-      'The idempotency key was used for another payload, method or caller. The handler did not run.',
+      'The idempotency key was used for another payload, method or caller, or with other headers. The handler did not run.',
     remedy:
-      'Use one key per operation and tenant, and keep values that change between retries, such as timestamps, out of the payload.',
+      'Use one key per operation and tenant, and keep values that change between retries, such as timestamps, out of the payload. If headers change, set `idempotencyCallerNames`.',
   },
   ERR_NODOSUM_MESSAGE_TOO_LARGE: {
     class: 'permanent',

@@ -149,6 +149,11 @@ const events = {
     meaning:
       'A node was silent through one hub but answered through another, so its session moved.',
   },
+  'idempotency.caller_unknown': {
+    levels: ['warn'],
+    meaning:
+      'A call with an idempotency key has headers but no known name of a caller, so its repeats must have the same `header_names` and values. Set `idempotencyCallerNames`. Logged once per application.',
+  },
   'job.replaced': {
     levels: ['warn'],
     meaning:

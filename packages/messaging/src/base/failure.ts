@@ -161,14 +161,26 @@ function wireText(message: string): Pick<Failure, 'message' | 'privateRanges'> {
   return privateRanges === undefined ? { message } : { message, privateRanges }
 }
 
+type KeyReuse = 'call' | 'headers'
+
+const keyReuses: Record<KeyReuse, string> = {
+  call: 'a different payload, method or caller',
+  headers:
+    'other headers; if some may change between repeats, list those that name the caller in layers.messaging.idempotencyCallerNames',
+}
+
 /** Builds the rejection for an idempotency key that was reused for a different call. */
-export function keyReused({ application, key }: HandledKey): ReadyFailure {
-  const message = quoting(
-    'idempotency key ',
-    key,
-    ` of ${application} was already used with a different payload, method or caller`,
-  )
+export function keyReused(key: HandledKey, differs: KeyReuse = 'call'): ReadyFailure {
+  const message = keyReusedMessage(key, differs)
   return new ReadyFailure(refusal('ERR_NODOSUM_IDEMPOTENCY_KEY_REUSED', message))
+}
+
+export function keyReusedMessage(
+  { application, key }: HandledKey,
+  differs: KeyReuse,
+): ReturnType<typeof quoting> {
+  const rest = ` of ${application} was already used with ${keyReuses[differs]}`
+  return quoting('idempotency key ', key, rest)
 }
 
 export function invalid(message: string): NodosumError {

@@ -42,17 +42,31 @@ export interface ScopedKey extends HandledKey {
 
 /** A call that is either the first with its key, or a repeat. */
 export interface KeyedWork {
-  /** A hash of who the call is for, or '' if it names nobody. Null unless middleware has let it pass. */
-  readonly caller: string | null
+  /** Null unless middleware has let the call pass. */
+  readonly caller: KeyCaller | null
   run(): unknown
   /**
    * Rejects if the call may not share the first one's outcome.
    *
-   * @param firstCaller undefined if it is unknown
+   * @param firstCaller as much as the key's record says
    * @param first gives that outcome, unless it is a plain success
    */
-  repeat(firstCaller: string | undefined, first?: () => unknown): unknown
+  repeat(firstCaller: RecordedCaller, first?: () => unknown): unknown
 }
+
+/**
+ * Who a call with an idempotency key is for. Every record keeps the two hashes apart, because 669b96c8 compares
+ * the first as a whole, and would refuse a true repeat. See decision 0073.
+ */
+export interface KeyCaller {
+  /** A hash of the headers and locals that name the caller, or '' if there are none. */
+  readonly name: string
+  /** A hash of the headers that stand in for a name, or '' if none do. Undefined if any headers may repeat the key. */
+  readonly headers: string | undefined
+}
+
+/** A repeat need not match a hash that the record lacks. */
+export type RecordedCaller = { readonly [Hash in keyof KeyCaller]?: string | undefined }
 
 export interface JobKey extends HandledKey {
   readonly method: string | null
@@ -62,7 +76,7 @@ export interface JobKey extends HandledKey {
 export type GivenKey = HandledKey & {
   readonly isPinned?: boolean
   /** For `firstTime`. See `KeyedWork.caller`. */
-  readonly caller?: string | null
+  readonly caller?: KeyCaller | null
 }
 
 export type TransactionBinder = Pick<StoreSource, 'bindTransaction'>

@@ -4,7 +4,7 @@ import type { HandlerTrace } from '@nodosum/kernel/internal'
 import { inRootContext, overdueReason } from '@nodosum/kernel/node/internal'
 import { copyOf } from '../base/copied-options.ts'
 import { isPinnedId, messageIdPrefix } from '../base/message-id.ts'
-import type { OutboxSlot } from '../base/outbox-port.ts'
+import type { KeyCaller, OutboxSlot } from '../base/outbox-port.ts'
 import { shareClass } from '../base/shared-class.ts'
 import type { IncomingLane, Session } from '../ports.ts'
 import type { Envelope } from '../wire/envelope.ts'
@@ -72,8 +72,8 @@ export interface HandlerInterceptor {
 
 /** The way of a call with an idempotency key through the middleware. */
 export interface KeyedPassage {
-  /** See `callerOf`. Null until all middleware has let the call pass. */
-  readonly caller: string | null
+  /** Null until all middleware has let the call pass. */
+  readonly caller: KeyCaller | null
   /** For a repeat: gives the first call's outcome, in place of the handler. */
   readonly outcome: (() => unknown) | null
   /** Call when all middleware has let the call pass. */

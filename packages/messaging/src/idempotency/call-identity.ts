@@ -1,18 +1,41 @@
 import { createHash, hash } from 'node:crypto'
 import type { PayloadCodec } from '@nodosum/kernel/codec'
 import { isPlainArray, isPlainObject } from '@nodosum/kernel/internal'
+import type { KeyCaller } from '../base/outbox-port.ts'
 
 /** Only the end of a name counts, because `user-agent` or `account-token` may change between repeats. */
 const callerName =
   /(^|-)(tenant|(end)?user|account|customer|org|organi[sz]ation|workspace|team|company|principal|actor|owner|caller)(-?(id|uuid|name|slug|code|email))?$/
 const idFields = ['id', '_id', 'sub', 'uid', 'uuid', 'slug', 'email', 'username', 'name']
 
+/** The ids of traces and requests, which differ between the attempts of one caller. */
+const attemptName =
+  /(^|-)(trace(r|id|parent|state)?|baggage|b3|datadog|newrelic|(req(uest)?|correlation|span)-?id)(-|$)/
+
+type Headers = Readonly<Record<string, string>>
+
 /**
- * Hashes the headers and locals that say on whose behalf a handler runs. Returns '' if there are none.
+ * Finds out on whose behalf a handler runs. If no name says so, any header might.
  *
- * @param listed further names that denote a caller
+ * @param listed further names that denote a caller; undefined unless the app has said which there are
  */
-export function callerOf(headers: object, locals: object, listed: readonly string[]): string {
+export function callerOf(
+  headers: Headers,
+  locals: object,
+  listed: readonly string[] | undefined,
+): KeyCaller {
+  const name = hashOfNames(headers, locals, listed ?? [])
+  if (listed !== undefined) return { name, headers: undefined }
+  const compared = name === '' ? comparedHeaders(headers) : []
+  return { name, headers: hashOfSet(compared.map((each) => JSON.stringify([each, headers[each]]))) }
+}
+
+/** The names of the headers that a repeat must share if its caller has no known name. */
+export function comparedHeaders(headers: Headers): string[] {
+  return Object.keys(headers).filter((name) => !attemptName.test(wordsOf(name)))
+}
+
+function hashOfNames(headers: object, locals: object, listed: readonly string[]): string {
   const found = new Set<string>()
   const others = listed.map(wordsOf)
   const search = (fields: object, depth: number): void => {
@@ -30,8 +53,12 @@ export function callerOf(headers: object, locals: object, listed: readonly strin
   }
   search(headers, 0)
   search(locals, 1)
-  if (found.size === 0) return ''
-  return hash('sha256', [...found].sort().join(), 'buffer').toString('base64url', 0, 16)
+  return hashOfSet([...found])
+}
+
+function hashOfSet(items: readonly string[]): string {
+  if (items.length === 0) return ''
+  return hash('sha256', items.toSorted().join(), 'buffer').toString('base64url', 0, 16)
 }
 
 function wordsOf(name: string): string {

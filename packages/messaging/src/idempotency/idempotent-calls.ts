@@ -4,13 +4,19 @@ import { BoundedMap, isThenable, type TableSizes } from '@nodosum/kernel/interna
 import { declaredFailure, keyReused, ReadyFailure, refusal } from '../base/failure.ts'
 import { messagingLimit } from '../base/limit.ts'
 import type { NodeContext } from '../base/node-context.ts'
-import type { JobKey, KeyedWork, OutboxSlot } from '../base/outbox-port.ts'
+import type {
+  JobKey,
+  KeyCaller,
+  KeyedWork,
+  OutboxSlot,
+  RecordedCaller,
+} from '../base/outbox-port.ts'
 import type { RequestHandler } from '../contracts/handler.ts'
 import type { HandlerContext, KeyedPassage } from '../contracts/handler-context.ts'
 import type { Envelope } from '../wire/envelope.ts'
 import type { CallResult, KeyRoute } from '../wire/key-messages.ts'
 import { type Failure, shortFailure } from '../wire/message-frames.ts'
-import { callerOf, fingerprintOf } from './call-identity.ts'
+import { callerOf, comparedHeaders, fingerprintOf } from './call-identity.ts'
 import { type CacheEntry, compactResult, IdempotencyCache, idOf } from './idempotency-cache.ts'
 import type { MovingKeys } from './moving-keys.ts'
 
@@ -19,7 +25,15 @@ const methodsMax = 1_024
 
 /** Whether a job may use a key. A failure is that of the key's first call, or reports its reuse. */
 export type KeyVerdict =
-  'granted' | 'busy' | 'done' | { readonly doneFor: string; readonly failure?: Failure } | Failure
+  | 'granted'
+  | 'busy'
+  | 'done'
+  | {
+      readonly doneFor: string
+      readonly headersHash?: string | undefined
+      readonly failure?: Failure
+    }
+  | Failure
 
 /** One call with an idempotency key. */
 interface IdempotentCall extends JobKey {
@@ -41,29 +55,29 @@ interface IdempotencyDependencies extends NodeContext {
 
 /** Takes a call with an idempotency key through the middleware, and finds out who its caller is. */
 class KeyedCall implements KeyedPassage, KeyedWork {
-  caller: string | null = null
+  caller: KeyCaller | null = null
   outcome: (() => unknown) | null = null
   readonly key: JobKey
   readonly #context: HandlerContext
   readonly #handle: () => unknown
-  readonly #callerNames: readonly string[]
+  readonly #callerOf: (context: HandlerContext) => KeyCaller
 
   /** @param handle runs the handler inside the middleware */
   constructor(
     key: JobKey,
     context: HandlerContext,
     handle: () => unknown,
-    callerNames: readonly string[],
+    findCaller: (context: HandlerContext) => KeyCaller,
   ) {
     this.key = key
     this.#context = context
     this.#handle = handle
-    this.#callerNames = callerNames
+    this.#callerOf = findCaller
     context.keyed = this
   }
 
   passed(): void {
-    this.caller = callerOf(this.#context.headers, this.#context.locals, this.#callerNames)
+    this.caller = this.#callerOf(this.#context)
   }
 
   /** Runs the key's first call. */
@@ -72,14 +86,14 @@ class KeyedCall implements KeyedPassage, KeyedWork {
     return this.#handle()
   }
 
-  /**
-   * Answers with the first call's outcome, unless middleware refuses the call or its caller is another.
-   *
-   * @param firstCaller undefined if the key's record does not say
-   */
-  async repeat(firstCaller: string | undefined, first?: () => unknown): Promise<unknown> {
+  /** Answers with the first call's outcome, unless middleware refuses the call or its caller is another. */
+  async repeat(firstCaller: RecordedCaller, first?: () => unknown): Promise<unknown> {
     const outcome = (): unknown => {
-      if (firstCaller !== undefined && firstCaller !== this.caller) throw keyReused(this.key)
+      const { name, headers } = this.caller as KeyCaller
+      if (differ(firstCaller.name, name)) throw keyReused(this.key)
+      if (differ(firstCaller.headers, headers)) throw keyReused(this.key, 'headers')
+      // Memory takes over a key that was found in the store. A stranger's headers must not lock out its first caller.
+      this.caller = { name, headers: firstCaller.headers }
       return first?.()
     }
     if (this.#context.middleware === null) this.passed()
@@ -105,12 +119,14 @@ export class IdempotentCalls {
   /** The store has the keys of finished jobs. The latest are also here, for calls that do not read the store. */
   readonly #recentJobs = new BoundedMap<
     string,
-    { fingerprint: string; method: string; finishedMs: number; caller: string | undefined }
+    { fingerprint: string; method: string; finishedMs: number; caller: RecordedCaller }
   >(recentJobsMax)
   /** By method: when the last job finished whose key only the store knows. Its messages then read the store. */
   readonly #forgottenMs = new BoundedMap<string, number>(methodsMax)
   /** Resolves when the messages that read the store have started, so that later ones keep their order. */
   #lookups = Promise.resolve()
+  /** The applications that have been told that headers stand in for a caller. Bounded by `applicationsMax`. */
+  readonly #warned = new Set<string>()
   readonly #deps: IdempotencyDependencies
 
   constructor(deps: IdempotencyDependencies) {
@@ -175,7 +191,25 @@ export class IdempotentCalls {
       fingerprint,
       method,
     }
-    return new KeyedCall(key, context, handle, this.#deps.options.idempotencyCallerNames ?? [])
+    return new KeyedCall(key, context, handle, this.#callerOf)
+  }
+
+  readonly #callerOf = ({ application, headers, locals }: HandlerContext): KeyCaller => {
+    const { options, logger } = this.#deps
+    const caller = callerOf(headers, locals, options.idempotencyCallerNames)
+    // A header that changes would otherwise show only at a repeat, which is rare until something fails.
+    if (caller.headers && !this.#warned.has(application)) {
+      this.#warned.add(application)
+      logger.warn(
+        {
+          event: 'idempotency.caller_unknown',
+          application,
+          header_names: comparedHeaders(headers),
+        },
+        `a call of ${application} has an idempotency key but no known name of a caller, so its repeats must have the same headers; list those that name the caller in layers.messaging.idempotencyCallerNames, or set it to [] if none does`,
+      )
+    }
+    return caller
   }
 
   /**
@@ -210,14 +244,14 @@ export class IdempotentCalls {
     if (known === undefined) return 'granted'
     if (known.fingerprint !== job.fingerprint) return keyReused(job).failure
     if (known.result === undefined) return 'busy'
-    const { caller } = known.result
+    const { caller, headersHash } = known.result
     const failure = 'failure' in known.result ? known.result.failure : undefined
     if (caller === undefined) return failure ?? 'done'
-    return { doneFor: caller, ...(failure && { failure }) }
+    return { doneFor: caller, headersHash, ...(failure && { failure }) }
   }
 
   /** Treats a key as running until the returned function is called, with null if the job's outcome is unknown. */
-  hold(job: JobKey): (isDone: boolean | null, caller?: string) => void {
+  hold(job: JobKey): (isDone: boolean | null, caller: RecordedCaller) => void {
     const { promise: outcome, resolve } = Promise.withResolvers<CallResult | null>()
     this.calls.began(idOf(job), { fingerprint: job.fingerprint, route: null, outcome })
     return (isDone, caller) => {
@@ -225,7 +259,7 @@ export class IdempotentCalls {
       if (isDone) this.#rememberJob(job, nowMs, caller)
       else if (isDone === null) this.#forget(methodOf(job), nowMs)
       this.calls.ended(idOf(job), null, nowMs)
-      resolve(isDone ? { reply: undefined, caller } : null)
+      resolve(isDone ? { reply: undefined, ...fieldsOf(caller) } : null)
     }
   }
 
@@ -291,7 +325,7 @@ export class IdempotentCalls {
     this.#evictExpired()
     const job = this.#recentJobs.get(idOf(call))
     if (job === undefined || !this.#isRecent(job.finishedMs)) return this.#findCall(idOf(call))
-    const result = { reply: undefined, caller: job.caller }
+    const result = { reply: undefined, ...fieldsOf(job.caller) }
     return { fingerprint: job.fingerprint, route: null, outcome: Promise.resolve(result), result }
   }
 
@@ -309,14 +343,14 @@ export class IdempotentCalls {
   #keepJob(call: IdempotentCall, outcome: CallResult, finishedMs: number): void {
     const { fingerprint, route } = call
     const entry = { fingerprint, route: null, outcome: Promise.resolve(outcome) }
-    if (this.#isKeyStored(call)) this.#rememberJob(call, finishedMs, outcome.caller)
+    if (this.#isKeyStored(call)) this.#rememberJob(call, finishedMs, callerIn(outcome))
     else this.calls.add(idOf(call), entry, outcome, finishedMs)
     if (route === null) return
     const result = { ...outcome, jobResult: call.jobResult?.() }
     this.moving?.copies.keep(idOf(call), { fingerprint, route }, result, finishedMs)
   }
 
-  #rememberJob(job: JobKey, finishedMs: number, caller: string | undefined): void {
+  #rememberJob(job: JobKey, finishedMs: number, caller: RecordedCaller): void {
     const oldest = this.#recentJobs.isFull && this.#recentJobs.values().next().value
     if (oldest) this.#forget(oldest.method, oldest.finishedMs)
     const { fingerprint } = job
@@ -348,7 +382,7 @@ export class IdempotentCalls {
         const { reply } = ended
         return reply && this.#deps.codec.decode(reply.bytes, reply.cbor)
       }
-      return await call.keyed.repeat(ended.caller, first)
+      return await call.keyed.repeat(callerIn(ended), first)
     }
     if (call.context.aborted) throw cancelled()
     // The earlier call with this key left no result, so handle this call as a new one.
@@ -394,7 +428,7 @@ export class IdempotentCalls {
     )
     // What middleware answers in place of the handler is not the outcome of the key.
     const caller = call.keyed.caller
-    const outcome = ended === null || caller === null ? null : { ...ended, caller }
+    const outcome = ended === null || caller === null ? null : { ...ended, ...fieldsOf(caller) }
     const finishedMs = this.#deps.scheduler.nowMs()
     const id = idOf(call)
     const entry = this.calls.ended(id, call.isStored ? null : outcome, finishedMs)
@@ -418,6 +452,18 @@ export class IdempotentCalls {
     this.calls.evict(untilMs)
     this.moving?.copies.spare.evict(untilMs)
   }
+}
+
+function differ(first: string | undefined, next: string | undefined): boolean {
+  return first !== undefined && next !== undefined && first !== next
+}
+
+function fieldsOf({ name, headers }: RecordedCaller): Pick<CallResult, 'caller' | 'headersHash'> {
+  return { caller: name, headersHash: headers }
+}
+
+function callerIn({ caller, headersHash }: CallResult): RecordedCaller {
+  return { name: caller, headers: headersHash }
 }
 
 function methodOf({ application, method }: JobKey): string {

@@ -9,8 +9,10 @@ export type Payload = Failure['data']
 
 /** A handler's result, shared by all calls with the same key. */
 export type CallResult = ({ readonly reply: Payload } | { readonly failure: Failure }) & {
-  /** See `callerOf`. Absent if the caller is unknown, in which case any may repeat the key. */
+  /** `KeyCaller.name`. Absent if the caller is unknown, in which case any may repeat the key. */
   readonly caller?: string | undefined
+  /** `KeyCaller.headers`. 669b96c8 does not record it. */
+  readonly headersHash?: string | undefined
   /** The encoded result of a job. */
   readonly jobResult?: string | undefined
 }
