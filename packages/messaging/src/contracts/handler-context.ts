@@ -141,6 +141,8 @@ export class HandlerContext implements MessageContext {
   declare holdAbort?: ((abort: () => void) => void) | undefined
   /** Only declared, because few calls have an idempotency key. @internal */
   declare keyed?: KeyedPassage
+  /** See `waitedSince`. Only declared, because few calls wait. @internal */
+  declare waitedMs?: number
   /** The handler's trace. Null if tracing is off. */
   trace: HandlerTrace | null = null
   readonly #origin: Origin
@@ -279,6 +281,11 @@ export class HandlerContext implements MessageContext {
     return ofKey.then(
       (isFirst) => isFirst && outbox.firstTime(transaction, application, storedId, onMocked),
     )
+  }
+
+  /** Ends a wait for a key, which load shedding must not take for the handler's own time. @internal */
+  waitedSince(sinceMs: number): void {
+    this.waitedMs = (this.waitedMs ?? 0) + this.#origin.scheduler.nowMs() - sinceMs
   }
 
   /** Stores the payload fingerprint. It goes in the envelope to save a field that few calls would use. */

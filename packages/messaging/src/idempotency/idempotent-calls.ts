@@ -271,7 +271,7 @@ export class IdempotentCalls {
       return lookup === null ? this.#runFirst(call) : this.#handleAfter(lookup, call)
     }
     if (known.fingerprint !== call.fingerprint) throw keyReused(call)
-    return this.#replay(call, known.outcome)
+    return this.#replay(call, known)
   }
 
   #routeOf(application: string, { key, group }: Envelope): KeyRoute | null {
@@ -284,9 +284,11 @@ export class IdempotentCalls {
   }
 
   async #handleAfter(lookup: Promise<void>, call: IdempotentCall): Promise<unknown> {
+    const sinceMs = this.#deps.scheduler.nowMs()
     await lookup.catch(() => {
       throw new ReadyFailure(refusal('ERR_NODOSUM_PEER_DRAINING', 'the node is closing'))
     })
+    call.context.waitedSince(sinceMs)
     if ((call.kind === 'request' || call.isStored) && call.context.aborted) throw cancelled()
     return await this.#handle(call)
   }
@@ -373,8 +375,10 @@ export class IdempotentCalls {
     return isStored && this.#deps.jobs.outbox.hasStore
   }
 
-  async #replay(call: IdempotentCall, outcome: Promise<CallResult | null>): Promise<unknown> {
-    const ended = await outcome
+  async #replay(call: IdempotentCall, known: CacheEntry): Promise<unknown> {
+    const sinceMs = known.result === undefined ? this.#deps.scheduler.nowMs() : null
+    const ended = await known.outcome
+    if (sinceMs !== null) call.context.waitedSince(sinceMs)
     if (ended !== null) {
       const first = (): unknown => {
         if ('failure' in ended) throw new ReadyFailure(ended.failure)

@@ -166,7 +166,7 @@ export class ConcurrencyLimiter implements Slots {
       const hasSucceeded = isInTime && !request.hasThrown
       queue.overdue.finished(batch, hasSucceeded)
       if (hasSucceeded) queue.proven = queue.isLimited ? 0 : request.rank
-      queue.pacer.finished(request.sinceMs, nowMs)
+      queue.pacer.finished(request.sinceMs + request.waitedMs, nowMs)
     }
     if (this.#backlog.size > 0) this.#startWaiting()
   }

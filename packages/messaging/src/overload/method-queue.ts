@@ -23,6 +23,8 @@ export interface QueuedRequest {
   readonly untilMs: number
   /** When it arrived, until its handler starts. Then, when that started. */
   sinceMs: number
+  /** The time since that start in which it has waited for a key, instead of running its handler. */
+  readonly waitedMs: number
   /** Its rank in arrival order, until its handler starts. Then, how many of its method's were running. */
   rank: number
   /** Set when its handler starts. */
@@ -180,9 +182,11 @@ export class MethodQueue implements Slots {
 
   /** Records the duration of a handler. @param isAsync false if it ran alone, so that it cannot have queued */
   measure(request: QueuedRequest, nowMs: number, isAsync: boolean): void {
-    const { sinceMs, rank, timeoutMs } = request
-    const durationMs = nowMs - sinceMs
+    const { sinceMs, waitedMs, rank, timeoutMs } = request
+    const durationMs = nowMs - sinceMs - waitedMs
     this.estimate.finished(durationMs, nowMs, this.size > 0)
+    // After a wait, its rank no longer says how many handlers ran beside it.
+    if (waitedMs > 0) return
     // Quick failures, such as rejections by an overloaded dependency, would hide the queue of the other calls.
     const isQuickFailure = request.hasThrown && durationMs < timeoutMs / 4
     // A hedge has only the rest of the timeout, so one that has lost shows no overload.

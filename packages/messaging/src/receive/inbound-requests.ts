@@ -100,6 +100,10 @@ class InboundRequest implements QueuedRequest, CallEntry {
     return this.context.redelivered
   }
 
+  get waitedMs(): number {
+    return this.context.waitedMs ?? 0
+  }
+
   get isTracked(): boolean {
     return this.#caller !== null
   }

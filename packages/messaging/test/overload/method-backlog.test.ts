@@ -4,7 +4,14 @@ import type { HandlerPacer } from '../../src/overload/handler-pacer.ts'
 import { MethodQueue, type QueuedRequest } from '../../src/overload/method-queue.ts'
 
 function request(fields: Partial<QueuedRequest> = {}): QueuedRequest {
-  return { rank: 1, sinceMs: 0, timeoutMs: 1_000, hasThrown: false, ...fields } as QueuedRequest
+  return {
+    rank: 1,
+    sinceMs: 0,
+    waitedMs: 0,
+    timeoutMs: 1_000,
+    hasThrown: false,
+    ...fields,
+  } as QueuedRequest
 }
 
 function setup(isNested = false) {

@@ -119,6 +119,7 @@ export class OverloadModel {
       timeoutMs,
       untilMs,
       sinceMs,
+      waitedMs: 0,
       rank: 0,
       queue: null,
       isCancelled: false,
