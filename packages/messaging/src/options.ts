@@ -367,7 +367,7 @@ export const messagingOptions: OptionTable<MessagingOptions> = defineOptions({
       min: 65_536,
       max: 68_719_476_736,
       description:
-        'Memory limit of the idempotency cache: about 600 bytes per key, plus its reply. At the limit, calls with new keys are rejected with OVERLOAD until entries expire after `idempotencyWindowMs`.',
+        'Memory limit of the idempotency cache: about 600 bytes per key, plus its reply. At the limit, calls with new keys are rejected with OVERLOAD until entries expire after `idempotencyWindowMs`. With the keys that it has taken over from other nodes, a node uses up to twice as much.',
       reload: 'hot',
     }),
   }),

@@ -154,6 +154,11 @@ const events = {
     meaning:
       'A call with an idempotency key has headers but no known name of a caller, so its repeats must have the same `header_names` and values. Set `idempotencyCallerNames`. Logged once per application.',
   },
+  'idempotency.copies_dropped': {
+    levels: ['warn'],
+    meaning:
+      "A node's idempotency keys and its copies of others filled twice `idempotencyBytesMax`, so it dropped copies that had not expired. Their repeats may run again. `count` is the total so far.",
+  },
   'job.replaced': {
     levels: ['warn'],
     meaning:

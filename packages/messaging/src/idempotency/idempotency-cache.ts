@@ -81,13 +81,20 @@ export class IdempotencyCache {
     }
   }
 
-  /** Evicts the calls that were added first. It frees a little more, because finding the first is slow in a map with many deletions. */
-  trim(bytesMax: number): void {
-    if (this.bytes <= bytesMax) return
-    for (const key of this.#finished.keys()) {
-      if (this.bytes <= 0.99 * bytesMax || this.#finished.size === 1) return
+  /**
+   * Evicts the calls that were added first. It frees a little more, because finding the first is slow in a map with many deletions.
+   *
+   * @returns how many of them had finished after `untilMs`
+   */
+  trim(bytesMax: number, untilMs: number): number {
+    if (this.bytes <= bytesMax) return 0
+    let unexpired = 0
+    for (const [key, { finishedMs }] of this.#finished) {
+      if (this.bytes <= 0.99 * bytesMax || this.#finished.size === 1) break
+      if (finishedMs > untilMs) unexpired += 1
       this.#delete(key)
     }
+    return unexpired
   }
 
   #delete(key: string): void {

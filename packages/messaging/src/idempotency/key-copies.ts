@@ -1,6 +1,7 @@
 import { type ApplicationId, isNodosumError, type NodeId, type TimerHandle } from '@nodosum/kernel'
-import type { IdleWatch } from '@nodosum/kernel/internal'
+import { type IdleWatch, LogThrottle } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node/internal'
+import { messagingLimit, withLimit } from '../base/limit.ts'
 import type { NodeContext } from '../base/node-context.ts'
 import type { Waits } from '../base/waits.ts'
 import {
@@ -42,6 +43,7 @@ const retryMs = 100
 const stalledMs = 5_000
 /** How long the answer about a running call waits for its end. */
 const runningWaitMs = 1_000
+const warnIntervalMs = 60_000
 
 interface KeyCopiesDependencies extends NodeContext {
   readonly waits: Waits
@@ -70,11 +72,13 @@ interface Outflow {
  * because a new owner may crash, and the keys then return.
  */
 export class KeyCopies {
-  /** The keys of other nodes, and those of jobs. They have their own budget, so that they never make this node refuse a new key. */
+  /** The keys of other nodes, and those of jobs. They do not count as its own, so they never make this node refuse a new key. */
   readonly spare: IdempotencyCache = new IdempotencyCache()
   readonly #deps: KeyCopiesDependencies
   /** Only of applications that have had keys. Bounded by `applicationsMax`. */
   readonly #outflows = new Map<ApplicationId, Outflow>()
+  readonly #warnings = new LogThrottle(warnIntervalMs)
+  #dropped = 0
   #progressMs = 0
   #isClosed = false
 
@@ -102,15 +106,14 @@ export class KeyCopies {
     result: CallResult,
     finishedMs: number,
   ): void {
-    this.spare.evict(this.#expiredMs())
     const outcome = Promise.resolve(result)
     const entry = this.spare.add(id, { ...call, outcome }, result, finishedMs)
-    this.spare.trim(this.#deps.options.idempotencyBytesMax)
     this.finished(id, entry)
   }
 
-  /** Call this for each key that has finished here, because it may have moved while it ran. */
+  /** Call this for each key that has finished here, because it takes memory from the copies, and may have moved while it ran. */
   finished(id: string, entry: FinishedEntry): void {
+    this.#trim()
     if (entry.route === null) return
     const { application } = entry.route
     let outflow = this.#outflows.get(application)
@@ -165,6 +168,24 @@ export class KeyCopies {
     const isAllowed = holders.includes(self) && holders.includes(from)
     if (request.type === 'copy') return isAllowed && this.#onCopy(request, from)
     return isAllowed ? await this.#onAsk(request, from) : 'early'
+  }
+
+  /** Copies may use the memory that own keys leave free, because a node that a deploy has just started has only copies. */
+  #trim(): void {
+    const { own, options, scheduler, logger } = this.#deps
+    if (this.spare.size === 0) return
+    const max = options.idempotencyBytesMax
+    const untilMs = this.#expiredMs()
+    for (const cache of [own, this.spare]) cache.evict(untilMs)
+    // Own keys exceed their limit by the replies of the calls that were running when they reached it.
+    const dropped = this.spare.trim(2 * max - Math.min(own.bytes, max), untilMs)
+    this.#dropped += dropped
+    if (dropped === 0 || !this.#warnings.allows(scheduler.nowMs())) return
+    const limit = messagingLimit('idempotencyBytesMax', max)
+    logger.warn(
+      { event: 'idempotency.copies_dropped', count: this.#dropped, limit: max },
+      `${withLimit('copies of idempotency keys were dropped before they expired, so a repeat may run again', limit)}; raise the limit or add nodes`,
+    )
   }
 
   #onCopy({ application, records }: Copy, from: NodeId): boolean {
