@@ -111,6 +111,7 @@ export async function failCalls(node: Node): Promise<void> {
   const once = { ...options, idempotencyKey: `${canary('idempotencyKey')}${node.id}` }
   await rejects(node.request(shop.ask, payload, once))
   await rejects(node.request(shop.ask, `${payload}2`, once), 'IDEMPOTENCY_KEY_REUSED')
+  await rejects(node.request(shop.ask, payload, { ...once, headers: {} }), 'IDEMPOTENCY_KEY_REUSED')
   await rejects(node.request(shop.relay, payload, options))
   const key = canary('stateKey')
   await rejects(node.request(shop.load, key, { ...options, to: ownerOf(key) }))
