@@ -17,6 +17,8 @@ export interface Caller {
   isAborted(): boolean
   /** Whether the key stays on this node for the handler, whoever owns it now. */
   hasReservation?(): boolean
+  /** Ends a wait for the key's handover or `unload`, which is not the handler's own time. */
+  waitedSince?(sinceMs: number): void
   toError(rejection: NodosumError): Error
 }
 
@@ -30,6 +32,8 @@ export interface KeyCall {
 
 interface WaitingCall extends KeyCall {
   readonly untilMs: number
+  /** False if it only waits for earlier calls. */
+  readonly awaitsMove: boolean
   /** Restores the caller's async context, which would otherwise be that of the key's previous call. */
   readonly scope: AsyncScope
 }
@@ -108,7 +112,7 @@ export class KeyCalls {
         `${waitingPerKeyMax} calls are waiting for this key`,
       )
     }
-    this.#enqueue(call, 'push')
+    this.#enqueue(call, 'push', status === 'claiming' || entry?.isLeaving === true)
   }
 
   /** Starts or rejects the waiting calls whose status has changed or whose time is up. */
@@ -148,16 +152,23 @@ export class KeyCalls {
     return status !== 'held' && caller?.hasReservation?.() ? 'held' : status
   }
 
-  #enqueue(call: KeyCall, end: 'push' | 'unshift'): void {
+  #enqueue(call: KeyCall, end: 'push' | 'unshift', awaitsMove: boolean): void {
     const queue = this.#queues.getOrInsert(call.key, [])
-    queue[end]({ untilMs: this.#deps.clock.nowMs() + waitMs, scope: captureScope(), ...call })
+    queue[end]({
+      untilMs: this.#deps.clock.nowMs() + waitMs,
+      awaitsMove,
+      scope: captureScope(),
+      ...call,
+    })
     this.waiting += 1
   }
 
   #shift(key: string, queue: WaitingCall[], at = 0): WaitingCall {
     if (queue.length === 1) this.#queues.delete(key)
     this.waiting -= 1
-    return (at === 0 ? queue.shift() : queue.splice(at, 1)[0]) as WaitingCall
+    const call = (at === 0 ? queue.shift() : queue.splice(at, 1)[0]) as WaitingCall
+    if (call.awaitsMove) call.caller?.waitedSince?.(call.untilMs - waitMs)
+    return call
   }
 
   /**
@@ -204,7 +215,7 @@ export class KeyCalls {
         if (entry.isLoaded) return this.#run(call, entry)
         // Another node may have changed the source since `load` read it.
         table.unlock(entry)
-        this.#enqueue(call, 'unshift')
+        this.#enqueue(call, 'unshift', true)
       },
       (error) => {
         table.unlock(entry)

@@ -117,6 +117,7 @@ export function keyedState<T>(options: KeyedStateOptions<T>): KeyedState<T> {
         // Nobody repeats a message, so it runs even if its sender has closed meanwhile.
         isAborted: () => call.aborted && !state.isPlainMessage(call),
         hasReservation: () => state.isReserved(call.key as string, call),
+        waitedSince: (sinceMs) => call.waitedSince(sinceMs),
         toError: (error) => {
           if (started.has(call)) return error
           if (state.isRequest(call)) return toRejection(error)

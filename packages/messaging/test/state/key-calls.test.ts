@@ -65,6 +65,24 @@ describe('the calls of a key', () => {
     expect(await inner).toBe(11)
   })
 
+  it("report a wait for the claim as not the handler's time, unlike one for an earlier call", async () => {
+    const { calls, status, use, occupy } = setup('claiming')
+    const caller = {
+      isAborted: () => false,
+      toError: (error: Error) => error,
+      waitedSince: vi.fn(),
+    }
+    const first = use(increment, 'cart', caller)
+    status.mockReturnValue('held')
+    calls.review()
+    await first
+    const release = occupy()
+    const second = use(increment, 'cart', caller)
+    release()
+    await second
+    expect(caller.waitedSince).toHaveBeenCalledOnce()
+  })
+
   it('wait for the claim, and are not overtaken when it ends', async () => {
     const { calls, status, load, use } = setup('claiming')
     const first = use()
