@@ -54,9 +54,14 @@ export function expansionProblem(given: string, kind: TextKind): string | undefi
 
 /** The user, password and query of a URL may be credentials, so the rule for passwords applies to them. */
 function hasReference(text: string): boolean {
-  const url = /^[a-z][a-z\d+]*:\/\/(?:([^/?]*)@)?([^?]*)(?:\?(.*))?$/is.exec(text)
+  const url = /^[a-z][a-z\d+]*:\/\/([^/?]*)(\/[^?]*)?(?:\?(.*))?$/is.exec(text)
   if (url === null) return reference.test(text)
-  const [, login = '', location = '', query = ''] = url
+  const [, authority = '', path = '', query = ''] = url
+  const hostAt = authority.lastIndexOf('@') + 1
+  const [login, location] = [
+    authority.slice(0, Math.max(0, hostAt - 1)),
+    authority.slice(hostAt) + path,
+  ]
   const credentials = [...login.split(/:(?![?+-])/), ...query.split(/[&=]/)]
   return reference.test(location) || credentials.some((part) => onlyReference.test(part))
 }

@@ -145,8 +145,10 @@ export function refuseLaxerThanVariables(
 
 /** Leaves out the other variables, whose files may be gone by now without harm. */
 function variablesOf(group: Group, environment: Environment): Environment {
-  const names = new RegExp(`^\\uFEFF?NODOSUM_${group.toUpperCase()}(_|$)`)
-  return Object.fromEntries(Object.entries(environment).filter(([name]) => names.test(name)))
+  const prefix = `NODOSUM_${group.toUpperCase()}_`
+  // `trim` also removes a byte order mark.
+  const isOfGroup = (name: string): boolean => `${name.trim()}_`.startsWith(prefix)
+  return Object.fromEntries(Object.entries(environment).filter(([name]) => isOfGroup(name)))
 }
 
 function optionOf(options: Partial<Record<Group, unknown>>, { group, name }: Protection): unknown {
