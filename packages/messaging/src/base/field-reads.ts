@@ -110,10 +110,14 @@ export class FieldReads {
       if (read.size === 0 && output !== counterpart) return input
       // An instance under a name that was read counts as made of that field. Any other may hold the whole object.
       const mayBeHeld = (name: string): boolean => !read.has(name) && isOpaque(output[name])
-      if (this.#returned.has(view) || Object.keys(output).some(mayBeHeld)) return input
+      const isHeld = Object.keys(output).some(mayBeHeld)
+      // If a field was consumed, the instance is probably made of it, so nested objects still lose their unread fields.
+      const isConsumed = (name: string): boolean => name in input && !(name in output)
+      if (this.#returned.has(view) || (isHeld && !read.keys().some(isConsumed))) return input
+      const keepsAll = isListed || isHeld
       const entries = Object.entries(input)
       const kept = entries
-        .filter(([name]) => isListed || read.has(name) || Object.hasOwn(output, name))
+        .filter(([name]) => keepsAll || read.has(name) || Object.hasOwn(output, name))
         .map(([name, field]) => [name, read.get(name)?.needed() ?? field] as const)
       const isWhole =
         kept.length === entries.length &&

@@ -234,6 +234,14 @@ it.each<[string, Schema, object]>([
   expect(sent(schema, { ...declared, hash: 'secret' })).toEqual(declared)
 })
 
+it('strips a nested object beside a field that becomes an instance under a new name', () => {
+  const schema = z
+    .object({ user, amount: z.string() })
+    .transform(({ amount, ...rest }) => ({ ...rest, price: new Hidden(amount) }))
+  const declared = { user: { email }, amount: '4.50' }
+  expect(sent(schema, { ...declared, user: { email, hash: 'secret' } })).toEqual(declared)
+})
+
 const event = z.custom<{ id: unknown }>((given) => (given as { id: unknown }).id !== undefined)
 
 it.each<[string, Schema, object]>([
