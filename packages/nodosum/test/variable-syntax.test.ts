@@ -34,6 +34,7 @@ it.each([
   ['TAGS__zone', '${planted}', reference],
   ['SECRET', 'planted # the old one', comment],
   ['DISCOVERY__CONSUL__TOKEN_FILE', '~/planted', home],
+  ['ADMIN__TOKENS__READ', '$THE_READ_TOKEN_OF_THE_SHOP_CLUSTER', reference],
   ['ADMIN__TOKENS__READ', '${SHOP_ADMIN_READ_TOKEN:-planted-planted}', reference],
   ['ADMIN__TOKENS__READ', ' # planted: create one with openssl rand', comment],
   ['ADMIN', '{"tokens":{"read":"${planted_planted_planted_planted}"}}', reference],

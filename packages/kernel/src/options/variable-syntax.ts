@@ -20,7 +20,8 @@ const comments: Readonly<Record<TextKind, RegExp>> = {
 const reference = /\$\{\{?[^${}]*\}|\$\([A-Z_][A-Z\d_]*\)|(^|\/)\$[A-Z_][A-Z\d_]*(\/|$)/
 
 /** No generated password has this form, and anybody who has seen the deployment's files knows it. */
-const onlyReference = /^(\$\{[A-Za-z_]\w*(:?[?+-][^}]*)?\}|\$\([A-Z_][A-Z\d_]*\))(\s+#.*)?$/
+const onlyReference =
+  /^(\$\{[A-Za-z_]\w*(:?[?+-][^}]*)?\}|\$\([A-Z_][A-Z\d_]*\)|\$[A-Z]+_[A-Z\d_]*)(\s+#.*)?$/
 
 const home = /^~([/\\]|$)/
 
