@@ -128,10 +128,12 @@ test('a state whose truth could be in either place must choose onThrow', async (
   expect(() => keyedState({ load: async () => 0, handover })).toThrow(
     expect.objectContaining(choose),
   )
-  // @ts-expect-error onThrow is missing
-  expect(() => keyedState({ load: async () => 0, unload() {} })).toThrow(
-    expect.objectContaining(choose),
-  )
+  // @ts-expect-error unsaved changes would be discarded
+  for (const onThrow of [undefined, 'reload'] as const) {
+    const options = { load: async () => 0, unload() {}, onThrow }
+    // @ts-expect-error unsaved changes would be discarded
+    expect(() => keyedState(options)).toThrow("'undo' or 'keep'")
+  }
   // @ts-expect-error onThrow is missing
   const { read } = await start({ load: () => Promise.resolve(0), handover })
   await expect(read()).rejects.toMatchObject(choose)

@@ -121,15 +121,18 @@ it.each(handovers)(
   },
 )
 
-it('an unload that fails is reported, and repeated until it succeeds', async () => {
+it('an unload that fails is reported, and repeated until it succeeds, while a message waits', async () => {
   const { cluster, events, database, saves, editAll } = await start(['a'], { ttlMs: 100 })
   saves.error = new Error('the database is down')
   await editAll('a')
-  await cluster.advance(15_000)
+  await cluster.advance(2_000)
+  await cluster.node('a').send(docs.edit, { key: 'key-0', afterMs: 0 }, { to: ownerOf('key-0') })
+  await cluster.advance(13_000)
   expect(JSON.stringify(cluster.node('a').health())).toContain('The state of docs cannot be saved')
   expect(events).toContain('state.unload_failed')
   saves.error = null
-  await cluster.advance(6_000)
+  await cluster.advance(8_000)
+  expect(database.get('key-0')).toBe(2)
   expect([database.size, cluster.node('a').health().status]).toEqual([keys.length, 'ok'])
 })
 

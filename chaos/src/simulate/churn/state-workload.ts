@@ -51,14 +51,16 @@ export class StateWorkload implements Workload {
 
   options(process: SimulatedProcess): TestNodeOptions {
     const { handsOver, unloads, entriesMax = keys.length } = this.#settings
-    const state = keyedState<Copy>({
-      load: (key) => this.#load(process, key),
+    const common = {
+      load: (key: string) => this.#load(process, key),
       entriesMax,
-      expiresAt: (copy) => copy.expiresAtMs ?? Infinity,
+      expiresAt: (copy: Copy) => copy.expiresAtMs ?? Infinity,
       handover: handsOver && copySchema,
-      onThrow: unloads ? 'keep' : 'reload',
-      ...(unloads && { unload: (key: string, copy: Copy) => this.#unload(process, key, copy) }),
-    })
+    }
+    const unload = (key: string, copy: Copy): unknown => this.#unload(process, key, copy)
+    const state = keyedState<Copy>(
+      unloads ? { ...common, onThrow: 'keep', unload } : { ...common, onThrow: 'reload' },
+    )
     const implementation = lists.implement(
       {
         append: (key, context) =>

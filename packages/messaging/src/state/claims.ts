@@ -1,6 +1,7 @@
 import { type NodeId, NodosumError, type TimerHandle } from '@nodosum/kernel'
 import { sleep, within } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node/internal'
+import { handlerFailure, ReadyFailure } from '../base/failure.ts'
 import { rendezvousOwner } from '../routing/rendezvous.ts'
 import { Bequest } from './bequest.ts'
 import { ClaimProgress, PullPace } from './claim-progress.ts'
@@ -514,8 +515,8 @@ export class Claims {
     const { boot, stamp, view, stored } = pull
     const own = this.#claim
     if (!this.#isHolder([from, boot]) || (own?.pulling && !isSameView(view, own.view)))
-      throw viewsDiffer(from)
-    if (pull.leavers !== undefined && !this.#covers(from, pull)) throw viewsDiffer(from)
+      throw refusedPull(from)
+    if (pull.leavers !== undefined && !this.#covers(from, pull)) throw refusedPull(from)
     // Every key of the peer ranks it above this node, provided that its view includes this node.
     if (!view.includes(this.#self)) {
       this.#bequest = this.#ownKeys()
@@ -567,6 +568,12 @@ function isSameView(one: readonly string[], other: readonly string[]): boolean {
   if (one.length !== other.length) return false
   // The directory sorts its lists.
   return one.every((node, at) => node === other[at] || other.includes(node))
+}
+
+/** Views differ for a moment in any deploy, so this is not logged as a handler's failure. */
+function refusedPull(node: NodeId): Error {
+  const error = viewsDiffer(node)
+  return Object.assign(new ReadyFailure(handlerFailure(error)), { code: error.code })
 }
 
 function viewsDiffer(node: NodeId): NodosumError {

@@ -121,7 +121,9 @@ export class KeyCalls {
     const nowMs = clock.nowMs()
     for (const [key, queue] of [...this.#queues]) {
       this.#advance(key, false)
-      const isAdvancing = nowMs - (this.#startedMs.get(key) ?? -Infinity) < waitMs
+      // An `unload` is repeated until it succeeds, and nobody would repeat a message.
+      const isAdvancing =
+        table.get(key)?.isLeaving || nowMs - (this.#startedMs.get(key) ?? -Infinity) < waitMs
       for (let at = 0; (queue[at]?.untilMs ?? Infinity) <= nowMs;) {
         if (isAdvancing && queue[at]?.caller?.isPatient?.()) {
           at += 1

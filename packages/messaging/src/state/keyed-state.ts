@@ -15,7 +15,7 @@ import { openState } from '../base/state-brand.ts'
 import { HandlerContext, type MessageContext } from '../contracts/handler-context.ts'
 import { NodeState } from './node-state.ts'
 import type { KeyedState, KeyedStateOptions, StateEntry, StateHost } from './types.ts'
-import { asyncLoadWithSchema, chooseOnThrow } from './value-source.ts'
+import { asyncLoadWithSchema } from './value-source.ts'
 
 const aFunction = { takes: 'a function', accepts: (value: unknown) => typeof value === 'function' }
 
@@ -70,12 +70,14 @@ export function keyedState<T>(options: KeyedStateOptions<T>): KeyedState<T> {
   checkCallOptions('keyedState(options)', options, stateOptions)
   checkFunction('keyedState({ load })', options?.load, 'which returns the value of a key')
   const settings = { ...options }
-  if (settings.onThrow === undefined) {
-    if (settings.unload !== undefined) throw invalid(`keyedState has unload, ${chooseOnThrow}`)
-    // A plain function that returns a promise shows only when it is called.
-    if (settings.handover && types.isAsyncFunction(settings.load))
-      throw invalid(asyncLoadWithSchema)
-  }
+  const { load, handover, unload, onThrow } = settings
+  if (unload !== undefined && onThrow !== 'undo' && onThrow !== 'keep')
+    throw invalid(
+      "keyedState has unload, so set onThrow: 'undo' or 'keep'; 'reload' would discard the changes that are not saved yet",
+    )
+  // A plain function that returns a promise shows only when it is called.
+  if (onThrow === undefined && handover && types.isAsyncFunction(load))
+    throw invalid(asyncLoadWithSchema)
   const byNode = new WeakMap<object, Map<string, NodeState>>()
 
   function find(context: MessageContext, key: string): NodeState {

@@ -107,7 +107,7 @@ export class StateRegistry implements Guest {
         if (lost === 0) continue
         this.#deps.environment.logger.warn(
           { event: 'state.lost', application, count: lost },
-          `the drain could not hand over or save ${lost} entries of ${application}; their new owners load them again`,
+          `the drain could not hand over or save ${lost} entries of ${application}; their next use loads them again`,
         )
       }
       return { isComplete: total.lost === 0, stateLost: total.lost + total.remaining }

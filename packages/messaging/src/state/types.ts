@@ -16,7 +16,7 @@ export type OnThrow = 'undo' | 'keep' | 'reload'
 
 /**
  * The options of `keyedState`. A synchronous `load` needs `handover` or `unload`. `onThrow` is required with
- * `unload`, and with an asynchronous `load` and a schema.
+ * an asynchronous `load` and a schema. With `unload`, it must be `undo` or `keep`.
  */
 export type KeyedStateOptions<T> = {
   /** Returns the value of a key that is not in memory. If it throws, so does `use`, and nothing is stored. */
@@ -26,7 +26,7 @@ export type KeyedStateOptions<T> = {
    * value with this schema, and calls `load` if it does not fit. With `false` or without it, it always calls `load`.
    */
   readonly handover?: Schema<unknown, T> | false | undefined
-  /** A method's own declared error always keeps the changes. Default: `undo` with a schema, and otherwise `reload`. */
+  /** A method's own declared error keeps the changes, as a return does. Default: `undo` with a schema, and otherwise `reload`. */
   readonly onThrow?: OnThrow | undefined
   /**
    * Saves a value before it leaves memory without a handover: at an eviction, an expiry, a move or a shutdown. The
@@ -60,11 +60,11 @@ export type KeyedStateOptions<T> = {
       readonly handover: Schema<unknown, T> | false
       readonly unload?: undefined
     }
-  | ({ readonly onThrow: OnThrow } & (
+  | ({ readonly onThrow: OnThrow; readonly unload?: undefined } & (
       | { readonly load: (key: string) => Promise<T> }
       | { readonly handover: Schema<unknown, T> | false }
-      | { unload(key: string, value: T): unknown }
     ))
+  | { readonly onThrow: 'undo' | 'keep'; unload(key: string, value: T): unknown }
 )
 
 /** The state of one key. Valid only until the callback of `use` ends. */

@@ -12,9 +12,8 @@ import { surveyOf } from './values.ts'
 const otherRemedy = 'or set handover: false if load can rebuild an entry'
 const plainRemedy = 'use plain objects, arrays, maps and sets'
 
-export const chooseOnThrow =
-  "so set onThrow: 'reload' if each change is written to the database at once, and otherwise 'undo' or 'keep'"
-export const asyncLoadWithSchema: string = `keyedState has an asynchronous load and a handover schema, ${chooseOnThrow}`
+export const asyncLoadWithSchema =
+  "keyedState has an asynchronous load and a handover schema, so set onThrow: 'reload' if each change is written to the database at once, and otherwise 'undo' or 'keep'"
 
 /** Separate from the entry, so that a callback that keeps it cannot replace a later call's value. */
 export class EntryHandle implements StateEntry<unknown> {
