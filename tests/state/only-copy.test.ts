@@ -128,7 +128,6 @@ test('a state whose truth could be in either place must choose onThrow', async (
   expect(() => keyedState({ load: async () => 0, handover })).toThrow(
     expect.objectContaining(choose),
   )
-  // @ts-expect-error unsaved changes would be discarded
   for (const onThrow of [undefined, 'reload'] as const) {
     const options = { load: async () => 0, unload() {}, onThrow }
     // @ts-expect-error unsaved changes would be discarded
