@@ -76,19 +76,19 @@ it.for(seeds)(
     await Promise.all([traffic.tenant(40), traffic.tenant(6, 1), traffic.during(raced)])
     await killHolder(site, traffic)
     const cutOff = await cutOffInserts(site, traffic)
+    // An insert claims its job only if the worker is idle at that moment.
+    const hasClaimed = async (): Promise<boolean> =>
+      (await site.jobs()).some((job) => job.wasInsertedAsClaimed && cutOff.includes(job.name))
+    while (!(await hasClaimed())) {
+      await site.start()
+      cutOff.push(...(await cutOffInserts(site, traffic)))
+    }
 
     await site.finish()
     const jobs = await site.jobs()
     const problems = judge(site.records, jobs)
     expect(problems, await site.evidenceFor(problems[0])).toEqual([])
     expect([...peaks(site.records).values()], 'the limit was reached').toContain(methodLimit)
-    const claimed = jobs.flatMap(({ name, wasInsertedAsClaimed }) =>
-      wasInsertedAsClaimed ? name : [],
-    )
     expect(jobs.map(({ name }) => name)).toEqual(expect.arrayContaining(cutOff))
-    expect(
-      claimed.filter((name) => cutOff.includes(name)),
-      'claimed inserts were cut off',
-    ).not.toEqual([])
   },
 )
