@@ -1,5 +1,6 @@
 // @module-tag ci
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { PostgresSharedJobs } from '../../packages/store/src/postgres/postgres-shared-jobs.ts'
 import { collectingLogger } from '../../packages/store/test/postgres-set-up.ts'
 import { onePostgres } from '../../tools/test-support/src/postgres-server.ts'
 import { numbered } from './job-cluster.ts'
@@ -270,4 +271,23 @@ it('a job that expires during its backoff gains no attempt', async () => {
   await web.enqueue(reports.export, 'a', { id, expiresInMs: 1_000, redeliveryMinMs: hourMs })
   await reaches(id, 'dead')
   expect((await web.jobs.get(reports.export, id))?.attempts).toBe(runs.length)
+})
+
+it('runNow says that it has woken a failed job, although its replacement goes away meanwhile', async () => {
+  const { web, started, reaches } = await reportCluster({ store: postgres })
+  const { messageId } = await web.enqueue(reports.export, 'held', { id, redeliveryMinMs: hourMs })
+  const { end } = await started(1)
+  await web.enqueue(reports.export, 'second', { id, replace: true, delayMs: hourMs })
+  end.reject(new Error('the gateway is down'))
+  await reaches(messageId, 'retrying')
+  const change = vi.spyOn(PostgresSharedJobs.prototype, 'change')
+  onTestFinished(() => change.mockRestore())
+  change.mockImplementationOnce(async function (this: PostgresSharedJobs, ...terms) {
+    const changed = await this.change(...terms)
+    await web.jobs.cancel(reports.export, id)
+    await started(2)
+    return changed
+  })
+  expect(await web.jobs.runNow(reports.export, id)).toBe(true)
+  ;(await started(2)).end.resolve()
 })

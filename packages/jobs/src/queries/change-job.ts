@@ -44,18 +44,19 @@ export async function changeByAddress(
   approval: Approval,
 ): Promise<boolean | null> {
   const find: Find = () => pendingJobs(change, context)
+  // Of all rounds, because one that has to be repeated may have woken the earlier job.
+  const answers: unknown[] = []
   for (let round = 0; round < changeRoundsMax; round++) {
     const pending = await find()
-    if (pending.length === 0) return null
+    if (pending.length === 0) return answers.includes(true) || null
     // An id's earlier job has started, so only its replacement is changed. To run that now, both must be due.
-    const answers: unknown[] = []
     for (const job of isRunNow(change) ? pending : pending.slice(-1))
       answers.push(
         await changeRow(job, change, context, approval, job === pending.at(-1) ? find : undefined),
       )
     if (answers.at(-1) !== null) return answers.includes(true)
   }
-  return false
+  return answers.includes(true)
 }
 
 /** Deletes the jobs, whatever their state, and returns them. The caller then aborts their handlers. */
