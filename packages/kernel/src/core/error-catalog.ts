@@ -268,7 +268,7 @@ const entries = {
     meaning:
       'The idempotency key was used for another payload, method or caller, or with other headers. The handler did not run.',
     remedy:
-      'Use one key per operation and tenant, and keep values that change between retries, such as timestamps, out of the payload. If headers change, set `idempotencyCallerNames`.',
+      'Use one key per operation and tenant, and keep changing values, such as timestamps, out of the payload. If headers change, set `idempotencyCallerNames`.',
   },
   ERR_NODOSUM_MESSAGE_TOO_LARGE: {
     class: 'permanent',
