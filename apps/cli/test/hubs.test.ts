@@ -48,6 +48,11 @@ describe('a cluster with hubs', { timeout: 60_000 }, () => {
       if (route === undefined) throw new Error('the pair is still connected directly')
       return route.via
     }, patience)
+    // A report may be built from figures that were taken just before the route existed.
+    await vi.waitFor(async () => {
+      const report = (await (await get(from, '/api/v1/cluster')).json()) as ClusterReport
+      expect(report.links[from.id]?.[to.id]?.hub).toBe(via)
+    }, patience)
   }, 60_000)
   afterAll(() => cluster[Symbol.asyncDispose]())
 
