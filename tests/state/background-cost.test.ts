@@ -35,6 +35,21 @@ it.each([
   expect(requests.mock.calls.length).toBeLessThanOrEqual(2 * 3 * count)
 })
 
+it.each([5, 16])('when one of %i nodes crashes, the others ask nobody', async (count) => {
+  const { cluster, violations, addToEach } = await startCounters({
+    nodes: names(count),
+    source: 'both',
+  })
+  await cluster.advance(5_000)
+  await addToEach('n0')
+  const requests = spyOn(Claims.prototype, 'handle')
+  await cluster.kill('n1')
+  await cluster.advance(30_000)
+  expect(await addToEach('n0')).toEqual(new Set([2]))
+  expect(violations).toEqual([])
+  expect(requests).not.toHaveBeenCalled()
+})
+
 it('a state that nobody uses does not look at its peers', async () => {
   const { cluster, addToEach } = await startCounters({ nodes: names(4), source: 'handover' })
   await addToEach('n0')

@@ -3,10 +3,9 @@ import { sleep, within } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node/internal'
 import { handlerFailure, ReadyFailure } from '../base/failure.ts'
 import { rendezvousOwner } from '../routing/rendezvous.ts'
-import { Bequest } from './bequest.ts'
 import { ClaimProgress, PullPace } from './claim-progress.ts'
 import type { EntryTable } from './entry-table.ts'
-import type { Handover } from './handover.ts'
+import type { Cursor, Handover } from './handover.ts'
 import {
   type Page,
   type Permission,
@@ -31,14 +30,12 @@ const retryMaxMs = 500
 const quietMaxMs = 1_000
 /** A pull of this many pages is finished even if the members change. */
 const shortPullPages = 2
-/** How long a draining node stays for peers that have yet to pull. Once it has left, each of them asks all others. */
-const heirsMs = 2_000
 
 interface Claim {
   readonly stamp: number
   view: readonly NodeId[]
-  /** The draining nodes that have all the keys which this node gains. Null if every peer must be asked. */
-  leavers: readonly NodeId[] | null
+  /** The peers that it has not asked, because they are clear. Set when it starts to pull. */
+  spared: readonly NodeId[]
   /** Set when a peer's claim with the same view runs alongside. */
   isShared: boolean
   /** Null until every peer has granted the claim. */
@@ -54,9 +51,16 @@ interface PeerRecord {
   readonly boot: string
   /** The stamp of the peer's last claim that this node has accounted for. */
   seen: number
+  /**
+   * Whether the peer has no key for which it ranks this node above itself. It gets none either for as long as this node
+   * is in its view, and this node learns of an end of that: by a pull, or by an accusation that it must refute.
+   */
+  isClear: boolean
+  /** What the peer is told instead of `#completed`, because the claims since then have spared it. */
+  completed: number | null
   pull: {
     readonly stamp: number
-    readonly cursor: Iterator<string, undefined>
+    readonly cursor: Cursor
     readonly untilMs: number
     /** The number of values in the latest page. */
     sent: number
@@ -80,8 +84,7 @@ interface ClaimsDependencies {
  * Decides which keys this node may use. A node claims the keys that it owns in its own view by taking them
  * from every peer, so views need not agree. Claims run one at a time (Ricart and Agrawala, 1981); otherwise
  * one could miss an entry that is in flight to another. Claims with the same view take different keys, so
- * they run together. The keys of a draining node are claimed from that node alone, if its `Bequest` covers them.
- * See decision 0063.
+ * they run together. A later claim spares the peers that cannot have any of its keys. See decision 0063.
  */
 export class Claims {
   /** Whether `checkNewPeers` has to be called again. */
@@ -95,12 +98,6 @@ export class Claims {
   /** No peer holds a key that this node owns among these nodes, except for those in `#busy`. */
   #held: readonly NodeId[] | null = null
   #busy = new Map<string, NodeId>()
-  /** Whether the last completed claim has asked only draining nodes, which then also have the keys in `#busy`. */
-  #wasCovered = false
-  /** What `#held` was when the first peer began to take all keys. */
-  #bequest: Bequest | null = null
-  /** When this node ceased to own keys. Null while it owns some. */
-  #leavingMs: number | null = null
   #claim: Claim | null = null
   #clock = 0
   #completed = 0
@@ -127,16 +124,6 @@ export class Claims {
     return [...this.#records].some(([, { pull }]) => pull !== null && nowMs < pull.untilMs)
   }
 
-  /** Whether this node is draining, and a peer has yet to take over its share of the keys, even if it has no entries. */
-  get awaitsHeirs(): boolean {
-    const { peers, host } = this.#deps
-    const bequest = this.#ownKeys()
-    if (bequest === null || this.#leavingMs === null) return false
-    if (host.environment.scheduler.nowMs() - this.#leavingMs >= heirsMs) return false
-    const { candidates, holders } = peers
-    return candidates.some((node) => !bequest.hasHeir(node) && holders.includes(node))
-  }
-
   /** The number of sent values that the peers' next pulls may still confirm. */
   get inFlight(): number {
     return [...this.#records.values()].reduce((sum, { pull }) => sum + (pull?.sent ?? 0), 0)
@@ -161,7 +148,7 @@ export class Claims {
     if (!claim?.pulling || claim.isOutdated || this.#isInDoubt) return false
     if (rendezvousOwner(key, claim.view) !== this.#self || !claim.pulling.request(key)) return false
     // A node that was left out must learn of this use, even if the claim fails later.
-    if (claim.leavers === null) this.#completed = claim.stamp
+    this.#complete(claim)
     return true
   }
 
@@ -177,13 +164,11 @@ export class Claims {
   }
 
   viewChanged(): void {
-    const { peers, host } = this.#deps
-    if (peers.candidates.includes(this.#self)) this.#leavingMs = null
-    else this.#leavingMs ??= host.environment.scheduler.nowMs()
+    const { peers } = this.#deps
     if (this.#held !== null) this.#hold(this.#held)
     for (const [node, record] of this.#records) {
       if (!peers.isKnown([node, record.boot])) this.#records.delete(node)
-      else if (peers.isAbsent(node)) record.pull = null
+      else if (peers.isAbsent(node)) Object.assign(record, { pull: null, isClear: false })
     }
     peers.cancelAbsent()
     this.checkNewPeers()
@@ -209,7 +194,6 @@ export class Claims {
   /** Suspends all keys until the peers have confirmed that none claimed them without this node. */
   suspend(): void {
     this.#held = null
-    this.#bequest = null
     this.#deps.handover.reservations.clear()
     if (this.#claim !== null) this.#claim.isOutdated = true
     this.#deps.suspended()
@@ -247,11 +231,10 @@ export class Claims {
     const denial = request.type === 'pull' && this.#deps.peers.denial(from)
     if (denial) throw denial
     const own = this.#claim
-    // A claim from draining nodes is brief, and has not asked this peer for its turn.
+    // Such a claim is brief, and has not asked this peer for its turn.
     if (
       request.type === 'pull' &&
-      own?.leavers &&
-      own.pulling &&
+      own?.spared.includes(from) &&
       !isSameView(request.view, own.view)
     )
       await within(this.#deps.host.environment.scheduler, deferMs, own.ended)
@@ -265,7 +248,7 @@ export class Claims {
   async #check(peer: Peer): Promise<void> {
     const { peers } = this.#deps
     // A stamp of 0 precedes every claim, so the peer does not defer its answer for its turn.
-    const query = this.#prepareOf({ stamp: 0 })
+    const query = this.#prepareOf({ stamp: 0 }, peer)
     this.#checking.add(peer[0])
     try {
       const { boot, completed } = parsePermission(
@@ -296,28 +279,15 @@ export class Claims {
     this.#held = isSameView(view, candidates) ? candidates : view
   }
 
-  /** Returns the nodes whose keys this node lacks, if all of them are draining. */
-  #leavers(): NodeId[] | null {
-    if (this.#held === null || (this.#busy.size > 0 && !this.#wasCovered)) return null
-    const { candidates, holders } = this.#deps.peers
-    const gone = this.#held.filter((node) => !candidates.includes(node))
-    const nodes = [...new Set([...gone, ...this.#busy.values()])]
-    return nodes.every((node) => holders.includes(node) && !candidates.includes(node))
-      ? nodes
-      : null
+  /** Two nodes that are in each other's view never own the same key, so the claims of such a peer need no turn either. */
+  #maySpare([node, boot]: Peer): boolean {
+    const record = this.#records.get(node)
+    if (this.#held === null || record?.boot !== boot || !record.isClear) return false
+    return this.#deps.peers.candidates.includes(node)
   }
 
-  /** Returns null unless this node can vouch that no peer has its keys, other than those that it has given them to. */
-  #ownKeys(): Bequest | null {
-    return this.#bequest ?? (this.#held && this.#busy.size === 0 ? new Bequest(this.#held) : null)
-  }
-
-  #covers(peer: NodeId, { view, leavers }: Prepare | Pull): boolean {
-    return Boolean(view && leavers && this.#ownKeys()?.covers(peer, view, leavers))
-  }
-
-  #askedFor({ leavers }: Claim): Peer[] {
-    return this.#deps.peers.others(leavers ?? undefined)
+  #peersToAsk(): Peer[] {
+    return this.#deps.peers.others().filter((peer) => !this.#maySpare(peer))
   }
 
   #schedule(delayMs: number): void {
@@ -337,7 +307,7 @@ export class Claims {
     const claim: Claim = {
       stamp: this.#clock,
       view: this.#deps.peers.candidates,
-      leavers: this.#leavers(),
+      spared: [],
       isShared: false,
       pulling: null,
       isVoid: false,
@@ -355,7 +325,7 @@ export class Claims {
     // In a mass start, every node would otherwise ask every other again for each member that appears.
     const { membership, environment } = this.#deps.host
     const quietMs = Math.min(membership.members().length ** 2 / 4, quietMaxMs)
-    if (claim.leavers === null) this.#quietUntilMs = environment.scheduler.nowMs() + quietMs
+    if (claim.spared.length === 0) this.#quietUntilMs = environment.scheduler.nowMs() + quietMs
     this.#schedule(this.#retryMs)
     this.#retryMs = Math.min(1.5 * this.#retryMs, retryMaxMs)
     this.#deps.claimed()
@@ -367,21 +337,21 @@ export class Claims {
     if (!this.#hasPulled) await this.#probe(claim)
     const granted = new Set<string>()
     // Members may appear meanwhile. Nothing is awaited between the last check and `pulling`.
-    for (let rest = this.#askedFor(claim); rest.length > 0;) {
+    for (let rest = this.#peersToAsk(); rest.length > 0;) {
       await Promise.all(rest.map((peer) => this.#prepare(claim, peer)))
       for (const [, boot] of rest) granted.add(boot)
-      rest = this.#askedFor(claim).filter(([, boot]) => !granted.has(boot))
+      rest = this.#peersToAsk().filter(([, boot]) => !granted.has(boot))
     }
     this.#deps.checkAbsence()
     if (!this.#isNeeded()) return
-    if ((claim.isShared || claim.leavers) && !isSameView(claim.view, peers.candidates)) return
-    if (claim.leavers !== null && !isSameView(claim.leavers, this.#leavers() ?? [])) return
+    if (claim.isShared && !isSameView(claim.view, peers.candidates)) return
+    const asked = this.#peersToAsk()
+    if (asked.some(([, boot]) => !granted.has(boot))) return
     if (!claim.isOutdated) this.#checkWitnesses(granted)
-    const asked = this.#askedFor(claim)
     const progress = new ClaimProgress(asked.map(([node]) => node))
     claim.view = peers.candidates
+    claim.spared = peers.others().flatMap((peer) => (this.#maySpare(peer) ? peer[0] : []))
     claim.pulling = progress
-    this.#bequest = null
     this.#hasPulled = true
     // Wait for all, because no page may be in flight when the next claim starts.
     const pulls = await Promise.allSettled(asked.map((peer) => this.#pull(claim, peer, progress)))
@@ -390,10 +360,21 @@ export class Claims {
     if (claim.isOutdated) return
     this.#hold(claim.view)
     this.#busy = progress.busy
-    this.#wasCovered = claim.leavers !== null
-    // Peers that a covered claim has not asked have lost no key to it.
-    if (!this.#wasCovered) this.#completed = claim.stamp
+    this.#complete(claim)
     this.#isInDoubt = false
+  }
+
+  /** A spared peer has lost no key to the claim, so it must not take it for one that has left it out. */
+  #complete({ stamp, spared }: Claim): void {
+    if (this.#completed === stamp) return
+    for (const [node, record] of this.#records)
+      record.completed = spared.includes(node) ? (record.completed ?? this.#completed) : null
+    this.#completed = stamp
+  }
+
+  #completedFor([node, boot]: Peer): number {
+    const record = this.#records.get(node)
+    return (record?.boot === boot ? record.completed : null) ?? this.#completed
   }
 
   /** A peer that has gone since the pause may have used any key first. */
@@ -411,19 +392,19 @@ export class Claims {
     await Promise.all(
       peers.others(silent).map(async (peer) => {
         const reply = await peers
-          .request(peer, this.#prepareOf(claim), probeTimeoutMs)
+          .request(peer, this.#prepareOf(claim, peer), probeTimeoutMs)
           .catch(() => null)
         if (reply !== null && !peers.holders.includes(peer[0])) throw viewsDiffer(peer[0])
       }),
     )
   }
 
-  #prepareOf({ stamp }: Pick<Claim, 'stamp'>): Prepare {
+  #prepareOf({ stamp }: Pick<Claim, 'stamp'>, peer: Peer): Prepare {
     return {
       type: 'prepare',
       boot: this.#deps.host.environment.bootId,
       stamp,
-      completed: this.#completed,
+      completed: this.#completedFor(peer),
     }
   }
 
@@ -431,13 +412,11 @@ export class Claims {
     const { peers } = this.#deps
     const [node, boot] = peer
     while (this.#claim === claim) {
-      const { view, leavers } = claim
-      const request = { ...this.#prepareOf(claim), view, ...(leavers && { leavers }) }
+      const request = { ...this.#prepareOf(claim, peer), view: claim.view }
       const reply = parsePermission(await peers.request(peer, request, prepareTimeoutMs))
       if (reply.answer === 'wait') continue
       if (reply.answer !== 'granted' || reply.boot !== boot) throw viewsDiffer(node)
       if (reply.isShared) claim.isShared = true
-      if (!reply.isCovered) claim.leavers = null
       this.#account(peer, reply.completed)
       // Two nodes that join at once learn of each other here.
       for (const other of reply.peers as readonly Peer[]) {
@@ -458,7 +437,7 @@ export class Claims {
       view: claim.view,
       bytesMax,
       takesPieces: true,
-      ...(claim.leavers && { leavers: claim.leavers }),
+      ...(handover.isEmpty && { isClear: true }),
     }
     const pace = new PullPace(host.environment.scheduler)
     let stored = 0
@@ -478,6 +457,8 @@ export class Claims {
       const page = parsePage(await peers.request(peer, request, pullTimeoutMs))
       stored = await handover.take(peer[0], page, () => !claim.isVoid)
       progress.received(peer[0], wanted ?? [], page)
+      if (peers.isKnown(peer) && !peers.isAbsent(peer[0]))
+        this.#recordOf(peer).isClear = page.isLast && page.isClear === true
       if (page.isLast) return
       this.#deps.claimed()
       const pauseMs = pages < shortPullPages ? 0 : pace.pauseMs(progress.wantedFrom(peer[0]))
@@ -485,15 +466,13 @@ export class Claims {
     }
   }
 
-  async #onPrepare(prepare: Prepare, from: NodeId): Promise<Permission> {
-    const { boot, stamp, completed, view } = prepare
+  async #onPrepare({ boot, stamp, completed, view }: Prepare, from: NodeId): Promise<Permission> {
     const { peers, host } = this.#deps
     const reply = (answer: Permission['answer']): Permission => ({
       answer,
       boot: host.environment.bootId,
-      completed: this.#completed,
+      completed: this.#completedFor([from, boot]),
       peers: answer === 'granted' ? peers.others() : [],
-      ...(this.#covers(from, prepare) && { isCovered: true }),
     })
     if (!this.#isHolder([from, boot]) || !peers.candidates.includes(from)) return reply('unknown')
     this.#clock = Math.max(this.#clock, stamp)
@@ -516,14 +495,11 @@ export class Claims {
     const own = this.#claim
     if (!this.#isHolder([from, boot]) || (own?.pulling && !isSameView(view, own.view)))
       throw refusedPull(from)
-    if (pull.leavers !== undefined && !this.#covers(from, pull)) throw refusedPull(from)
     // Every key of the peer ranks it above this node, provided that its view includes this node.
-    if (!view.includes(this.#self)) {
-      this.#bequest = this.#ownKeys()
-      this.#held = null
-    } else if (this.#held?.includes(from) === false) this.#hold([...this.#held, from])
-    this.#bequest?.pulled(from, view)
+    if (!view.includes(this.#self)) this.#held = null
+    else if (this.#held?.includes(from) === false) this.#hold([...this.#held, from])
     const record = this.#recordOf([from, boot])
+    record.isClear = view.includes(this.#self) && (record.isClear || pull.isClear === true)
     if (record.pull?.stamp !== stamp) this.#deps.checkPeerView(view)
     const cursor = record.pull?.stamp === stamp ? record.pull.cursor : this.#deps.handover.cursor()
     this.#deps.handover.unconfirmed -= Math.min(stored, record.pull?.sent ?? 0)
@@ -557,7 +533,7 @@ export class Claims {
   #recordOf([node, boot]: Peer): PeerRecord {
     let record = this.#records.get(node)
     if (record?.boot !== boot) {
-      record = { boot, seen: 0, pull: null }
+      record = { boot, seen: 0, isClear: false, completed: null, pull: null }
       this.#records.set(node, record)
     }
     return record

@@ -23,6 +23,13 @@ const warnIntervalMs = 10_000
 /** Stands for the methods of an application without a contract. */
 const untyped = [[null, { kind: 'request' }]] as const
 
+/** How far one pull has got. */
+export interface Cursor {
+  readonly keys: Iterator<string, undefined>
+  /** Whether no key so far has stayed here although the peer ranks above this node for it. */
+  isClear: boolean
+}
+
 /** Moves entries between the table and the pages of a claim. */
 export class Handover {
   /** The entries that were removed for a peer, less those that a peer has reported as stored. */
@@ -57,8 +64,17 @@ export class Handover {
     return this.#schema === undefined ? 0 : this.#host.environment.messageBytesMax
   }
 
-  /** The keys that a pull goes through. Reserved ones come first, because they may yet get an entry. */
-  *cursor(): Iterator<string, undefined> {
+  /** Whether no key has an entry or a reservation. */
+  get isEmpty(): boolean {
+    return this.#table.size + this.reservations.size === 0
+  }
+
+  cursor(): Cursor {
+    return { keys: this.#keys(), isClear: true }
+  }
+
+  /** Reserved keys come first, because they may yet get an entry. */
+  *#keys(): Iterator<string, undefined> {
     yield* this.reservations.keys()
     yield* this.#table.keys()
   }
@@ -71,7 +87,7 @@ export class Handover {
   give(
     peer: NodeId,
     pull: Pick<Pull, 'view' | 'bytesMax' | 'takesPieces' | 'wanted' | 'keysMax'>,
-    cursor: Iterator<string, undefined>,
+    cursor: Cursor,
     isInDoubt: boolean,
   ): Page {
     const inPageMax = Math.min(pull.bytesMax, this.bytesMax)
@@ -79,9 +95,14 @@ export class Handover {
     const denial = this.#authorize(peer)
     const values: PageValue[] = []
     const busy: string[] = []
+    const pair = [this.#host.environment.self, peer]
     let bytes = 0
     const add = (key: string): void => {
-      if (rendezvousOwner(key, pull.view) !== peer) return
+      if (rendezvousOwner(key, pull.view) !== peer) {
+        // Its owner has yet to take it, and may fail before it does.
+        cursor.isClear &&= rendezvousOwner(key, pair) !== peer
+        return
+      }
       const entry = isInDoubt ? this.#table.get(key) : this.#table.live(key)
       const isReserved = this.reservations.withholds(key)
       let value: PageValue | undefined
@@ -93,6 +114,7 @@ export class Handover {
       // An entry that is being unloaded is locked, so the peer waits before it loads the key.
       else if (isReserved || entry?.isLocked) busy.push(key)
       else return
+      cursor.isClear &&= value !== undefined
       bytes += keyBytes(key) + (value?.[1].length ?? 0)
     }
     let served = 0
@@ -111,9 +133,12 @@ export class Handover {
     const keysMax = values.length + busy.length + share * pageKeysMax
     for (let scans = 0; scans < share * pageScansMax; scans++) {
       if (bytes >= pageBytes || values.length + busy.length >= keysMax) break
-      const key = cursor.next().value
+      const key = cursor.keys.next().value
       // The last page has no values, so that the request for it acknowledges all of them.
-      if (key === undefined) return { ...page, isLast: values.length === 0 }
+      if (key === undefined) {
+        const isLast = values.length === 0
+        return { ...page, isLast, ...(isLast && cursor.isClear && { isClear: true }) }
+      }
       add(key)
     }
     return { ...page, isLast: false }

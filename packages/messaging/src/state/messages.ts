@@ -5,12 +5,10 @@ export interface Prepare {
   readonly type: 'prepare'
   readonly boot: string
   readonly stamp: number
-  /** The stamp of the sender's last completed claim, or 0. */
+  /** The stamp of the sender's last completed claim that has not spared the receiver, or 0. */
   readonly completed: number
   /** The view with which the sender intends to pull. Absent if it only probes. */
   readonly view?: readonly string[]
-  /** The draining nodes from which alone the sender would like to pull. */
-  readonly leavers?: readonly string[]
 }
 
 export interface Permission {
@@ -22,8 +20,6 @@ export interface Permission {
   readonly peers: readonly (readonly [string, string])[]
   /** The receiver's own claim has the same view and runs alongside, so neither may change its view. */
   readonly isShared?: boolean
-  /** No node outside `leavers` has a key that the sender gains from the receiver. */
-  readonly isCovered?: boolean
 }
 
 /** Takes the next page of the keys that the sender owns among `view`. */
@@ -44,8 +40,8 @@ export interface Pull {
   readonly isAbandoned?: boolean
   /** Asks for a smaller page. Wanted keys do not count. */
   readonly keysMax?: number
-  /** The sender pulls from these nodes alone. The receiver refuses if that no longer covers the sender's keys. */
-  readonly leavers?: readonly string[]
+  /** The sender had no key at all when it began to pull. */
+  readonly isClear?: boolean
 }
 
 /** The time is only sent for a state with `ttlMs`. */
@@ -58,6 +54,8 @@ export interface Page {
   readonly isLast: boolean
   /** How many of the wanted keys are in this page, or not on this node. */
   readonly served?: number
+  /** On the last page: the sender has no key left for which it ranks the receiver above itself. */
+  readonly isClear?: boolean
 }
 
 /** Asks for the part of a large value that starts at the byte `at`. */
@@ -128,7 +126,7 @@ function parse<Message>(payload: unknown, fields: Record<keyof Message, Check>):
 }
 
 export function parseRequest(payload: unknown): Prepare | Pull {
-  const common = { boot: isText, stamp: isCount, leavers: optional(listOf(isText)) }
+  const common = { boot: isText, stamp: isCount }
   return (payload as Partial<Pull> | null)?.type === 'pull'
     ? parse<Pull>(payload, {
         type: isText,
@@ -140,6 +138,7 @@ export function parseRequest(payload: unknown): Prepare | Pull {
         wanted: optional(listOf(isText)),
         isAbandoned: optional(isFlag),
         keysMax: optional(isCount),
+        isClear: optional(isFlag),
       })
     : parse<Prepare>(payload, {
         type: (type) => type === 'prepare',
@@ -179,7 +178,6 @@ export function parsePermission(payload: unknown): Permission {
     completed: isCount,
     peers,
     isShared: optional(isFlag),
-    isCovered: optional(isFlag),
   })
 }
 
@@ -189,5 +187,6 @@ export function parsePage(payload: unknown): Page {
     busy: listOf(isText),
     isLast: isFlag,
     served: optional(isCount),
+    isClear: optional(isFlag),
   })
 }

@@ -251,7 +251,6 @@ export class NodeState implements OpenState {
     if (!candidates.some((node) => node !== self && holders.includes(node))) return false
     return (
       this.#claims.isTransferring ||
-      this.#claims.awaitsHeirs ||
       this.#pieces.unsent > 0 ||
       this.#handover.reservations.size > 0 ||
       (this.#handover.bytesMax > 0 ? this.#table.size : this.#table.locked) > 0

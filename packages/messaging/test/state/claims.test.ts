@@ -140,6 +140,7 @@ describe('a claim', () => {
       view: ['a', 'b'],
       bytesMax: 100,
       takesPieces: true,
+      isClear: true,
       keysMax: 40,
     }
     expect(node.sent.slice(1)).toEqual([
@@ -359,7 +360,6 @@ describe('the claim of a peer', () => {
       stamp: 6,
       completed: 1,
       view: ['b'],
-      leavers: ['a'],
     })
   })
 
@@ -581,22 +581,43 @@ describe('a node that may have been away', () => {
   })
 })
 
-describe('a claim of the keys of a draining peer', () => {
-  const covered = { isCovered: true }
+describe('a later claim', () => {
+  const clear = { isClear: true }
   const gained = keyRanking('a', 'b', 'c', 'd')
 
-  it('asks that peer alone, and does not count as a claim without the others', async () => {
-    const node = await owner('a', 'b', 'c', 'd')
-    node.script('prepare a', covered)
-    await node.change('a', 'draining')
-    expect(node.requests).toEqual(['prepare a', 'pull a'])
-    expect(node.holds(gained)).toBe(true)
+  /** An owner whose peers have each said that they are clear, except for the named ones. */
+  async function amongClear(...unclear: string[]): Promise<Claimant> {
+    const node = new Claimant(['a', 'b', 'c', 'd'])
+    for (const peer of ['a', 'c', 'd'])
+      if (!unclear.includes(peer)) node.script(`pull ${peer}`, clear)
+    await node.claim()
+    await node.pass(1_000)
+    node.sent.length = 0
+    return node
+  }
+
+  it.each([
+    ['draining', ['prepare a', 'pull a']],
+    ['left', []],
+    ['failed', []],
+  ])('for the keys of a peer that is %s spares the others', async (state, requests) => {
+    const node = await amongClear()
+    await node.change('a', state)
+    expect([node.requests, node.holds(gained)]).toEqual([requests, true])
     expect(await node.prepareFrom('c')).toMatchObject({ completed: 1 })
   })
 
-  it('returns to that peer alone for a key that is still in use', async () => {
-    const node = await owner('a', 'b', 'c', 'd')
-    node.script('prepare a', covered, covered)
+  it('tells a peer that it has left out, also after one that has spared it', async () => {
+    const node = await amongClear()
+    await node.change('d', 'left')
+    await node.change('a', 'failed')
+    node.set('a', 'alive')
+    expect(await node.prepareFrom('a')).toMatchObject({ completed: 3 })
+    expect(await node.prepareFrom('c')).toMatchObject({ completed: 1 })
+  })
+
+  it('returns to a draining peer alone for a key that is still in use', async () => {
+    const node = await amongClear()
     node.script('pull a', { busy: [gained] })
     await node.change('a', 'draining')
     expect(node.holds(gained)).toBe(false)
@@ -605,23 +626,33 @@ describe('a claim of the keys of a draining peer', () => {
     expect(node.holds(gained)).toBe(true)
   })
 
-  it.each<[string, (node: Claimant) => unknown]>([
-    ['the peer does not vouch for them', (node) => node.script('prepare a')],
-    ['another owner has failed', (node) => node.set('c', 'failed')],
-    ['this node may have been away', (node) => node.claims.suspend()],
-  ])('asks every peer if %s', async (_, prepare) => {
-    const node = await owner('a', 'b', 'c', 'd')
-    node.script('prepare a', covered)
-    prepare(node)
-    await node.change('a', 'draining')
-    expect(node.sent.filter(({ type, to }) => type === 'pull' && to === 'd')).toEqual([
-      expect.not.objectContaining({ leavers: ['a'] }),
-    ])
+  it('spares a peer that had no key when it pulled from this node', async () => {
+    const node = await amongClear('c', 'd')
+    await node.pullFrom('c', clear)
+    await node.pullFrom('d')
+    await node.change('a', 'failed')
+    expect(node.requests).toEqual(['prepare d', 'pull d'])
   })
 
-  it('lets the pull of a peer with another view wait for its end', async () => {
-    const node = await owner('a', 'b', 'c', 'd')
-    node.script('prepare a', covered)
+  it.each<[string, (node: Claimant) => unknown]>([
+    ['this node may have been away', (node) => node.claims.suspend()],
+    ['a peer has taken all keys of this node', (node) => node.pullFrom('c', { view: ['c', 'd'] })],
+    [
+      'that peer has been away',
+      async (node) => {
+        await node.change('d', 'failed')
+        await node.change('d', 'alive')
+      },
+    ],
+  ])('asks a clear peer if %s', async (_, prepare) => {
+    const node = await amongClear()
+    await prepare(node)
+    await node.change('a', 'failed')
+    expect(node.requests).toContain('pull d')
+  })
+
+  it('lets the pull of a spared peer with another view wait for its end', async () => {
+    const node = await amongClear()
     const finish = node.delay('pull a')
     await node.change('a', 'draining')
     const page = node.pullFrom('c', { view: ['a', 'b', 'c', 'd'] })
@@ -629,58 +660,37 @@ describe('a claim of the keys of a draining peer', () => {
     expect(await page).toMatchObject({ isLast: true })
   })
 
-  it('starts over if another peer takes all keys of this node meanwhile', async () => {
-    const node = await owner('a', 'b', 'c', 'd')
+  it('asks every peer after all if another takes all keys of this node meanwhile', async () => {
+    const node = await amongClear()
     const grant = node.delay('prepare a')
     await node.change('a', 'draining')
     await node.pullFrom('c', { view: ['c', 'd'] })
-    await grant(covered)
-    expect([node.requests, node.holds(gained)]).toEqual([['prepare a'], false])
+    await grant()
+    expect(node.requests).toEqual(
+      ['prepare', 'pull'].flatMap((type) => ['a', 'c', 'd'].map((peer) => `${type} ${peer}`)),
+    )
   })
 })
 
-describe('a draining node', () => {
-  const rest = { view: ['a', 'c'], leavers: ['b'] }
-
-  async function draining(): Promise<Claimant> {
-    const node = await owner('a', 'b', 'c')
-    await node.change('b', 'draining')
-    return node
-  }
-
-  it('vouches for its keys to each heir, and stays until all have pulled', async () => {
-    const node = await draining()
-    for (const heir of ['a', 'c']) {
-      expect(node.claims.awaitsHeirs).toBe(true)
-      expect(await node.prepareFrom(heir, rest)).toMatchObject({ isCovered: true })
-      await node.pullFrom(heir, rest)
-    }
-    expect(node.claims.awaitsHeirs).toBe(false)
-  })
-
-  it('stays for a silent heir for two seconds', async () => {
-    const node = await draining()
-    await node.pass(1_999)
-    expect(node.claims.awaitsHeirs).toBe(true)
-    await node.pass(1)
-    expect(node.claims.awaitsHeirs).toBe(false)
-  })
-
-  it.each<[string, (node: Claimant) => unknown, Partial<typeof rest>?]>([
-    ['it may have been away', (node) => node.claims.suspend()],
-    ['an heir has pulled without knowing the peer', (node) => node.pullFrom('c', { view: ['c'] })],
-    ['the peer leaves out a node that had some', () => undefined, { view: ['a'] }],
+describe('the last page for a peer', () => {
+  it.each<[string, (node: Claimant) => unknown, boolean]>([
+    ['has only its own keys left', () => undefined, true],
     [
-      'the peer leaves out an heir',
-      (node) => node.pullFrom('c', rest),
-      { view: ['a'], leavers: ['b', 'c'] },
+      'keeps a key for a third node, in which the peer ranks lower',
+      (node) => node.store(keyOfC),
+      true,
     ],
-  ])('neither vouches for its keys nor gives them on trust if %s', async (_, prepare, changes) => {
-    const node = await draining()
-    await prepare(node)
-    const request = { ...rest, ...changes }
-    expect(await node.prepareFrom('a', request)).not.toHaveProperty('isCovered')
-    await expect(node.pullFrom('a', request)).rejects.toMatchObject(unavailable)
+    [
+      'keeps a key for a third node, in which the peer is next',
+      (node) => node.store(keyRanking('c', 'a', 'b')),
+      false,
+    ],
+    ['withholds a key of the peer', (node) => node.handover.reservations.add(keyOfA, node), false],
+  ])('says whether this node is clear if it %s', async (_, prepare, isClear) => {
+    const node = await owner('a', 'b', 'c')
+    prepare(node)
+    const page = (await node.pullFrom('a')) as Page
+    expect([page.isLast, page.isClear === true]).toEqual([true, isClear])
   })
 })
 
