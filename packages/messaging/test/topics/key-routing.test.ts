@@ -154,12 +154,11 @@ describe('a filter', () => {
     expect(range(50_000).filter((room) => matches(room + 5_000)).length).toBeLessThan(100)
   })
 
-  it('starts after a few unwanted copies, and matches keys of another shape', () => {
+  it('starts after the first unwanted copy, and matches keys of another shape', () => {
     const { join, unwanted, publisher } = connect()
     join('7')
-    unwanted(4)
     expect(publisher.isFiltering).toBe(false)
-    unwanted(6)
+    unwanted(1)
     const routes = [routeTo('8'), routeTo('7'), routeTo('8', undefined, ['org', 'room'])]
     expect(routes.map((route) => publisher.wants(route))).toEqual([false, true, true])
   })

@@ -113,8 +113,11 @@ export class FilterSender implements InterestedLane {
 /** Bounds for how long a filter outlives the traffic that justified it. */
 const creditMax = 512
 
-/** The credit that the smallest filter needs. Each KiB needs one more. */
-const priceMin = 8
+/**
+ * The credit that the smallest filter needs. Each KiB needs one more. A lane's first filter is cheap, because it risks two
+ * messages once, while a quiet publisher of a large cluster would send every message to all for minutes.
+ */
+const priceMin = { first: 1, later: 8 }
 
 /** A fetch takes a round trip, during which its lane waits. */
 const fetchCost = 4
@@ -124,6 +127,7 @@ class FilterCredit {
   #credit = 0
   /** Unwanted copies since the last filter. */
   #unwanted = 0
+  #priceMin = priceMin.first
 
   get isSpent(): boolean {
     return this.#credit === 0
@@ -159,9 +163,10 @@ class FilterCredit {
    * @param isRepeat whether few keys have changed since the last one
    */
   buys(filterBytes: number, isRepeat: boolean): boolean {
-    const price = priceMin + (filterBytes >>> 10)
+    const price = this.#priceMin + (filterBytes >>> 10)
     if (this.#credit < price || this.#unwanted < (isRepeat ? 64 * price : price)) return false
     this.#unwanted = 0
+    this.#priceMin = priceMin.later
     return true
   }
 

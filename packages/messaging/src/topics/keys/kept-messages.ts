@@ -18,6 +18,7 @@ export interface KeptMessage {
   readonly prefix: Uint8Array
   readonly payload: EncodedPayload
   readonly bytes: number
+  readonly subscribers: number
   /** When a copy would have left, which is at the end of the turn that published it. Null until then. */
   leftMs: number | null
   holders: number
@@ -50,7 +51,16 @@ export class KeptMessages {
       prefix.length + payload.bytes.length + copyOverheadBytes + subscribers * referenceBytes
     if (this.isStopped || this.bytes + bytes > this.maxBytes) return null
     const owned = toOwnedPayload(payload)
-    const message = { topic, route, prefix, payload: owned, bytes, leftMs: null, holders: 0 }
+    const message = {
+      topic,
+      route,
+      prefix,
+      payload: owned,
+      bytes,
+      subscribers,
+      leftMs: null,
+      holders: 0,
+    }
     if (this.#ofThisTurn.push(message) === 1) this.#scheduler.immediate(this.#endTurn)
     return message
   }

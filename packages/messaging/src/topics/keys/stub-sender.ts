@@ -1,4 +1,4 @@
-import type { ErrorCode, Scheduler, TimerHandle } from '@nodosum/kernel'
+import { afterCoarse, type ErrorCode, type Scheduler, type TimerHandle } from '@nodosum/kernel'
 import type { ByteReader } from '@nodosum/kernel/internal'
 import { fitsFrame } from '../../base/size-limit.ts'
 import { queuedCopyMs } from '../../broadcast/broadcast.ts'
@@ -11,8 +11,11 @@ import type { KeptMessage, KeptMessages } from './kept-messages.ts'
 import type { Route } from './key-hashes.ts'
 import { decodeFilter, decodeHashes, encodeStubs, type KeyFilter, stubsMax } from './key-wire.ts'
 
-/** Frees the memory of stubs that no copy follows, and bounds the delay if an announcement is lost. */
-const stubDelayMaxMs = 30_000
+/**
+ * Frees the memory of stubs that no copy follows, and bounds the delay if an announcement is lost. It grows with the
+ * subscribers, so that these batches cost a quiet publisher no more in a large cluster.
+ */
+const stubDelay = { minMs: 30_000, perSubscriberMs: 3_000, maxMs: 300_000 }
 
 /** A subscriber may fetch a whole batch at once, which must fit in the smallest control buffer. */
 const batchBytesMax = 262_144
@@ -67,7 +70,7 @@ export class StubSender implements TopicLaneListener {
     this.#waitingBytes += message.bytes
     if (this.#waiting.push(message) === stubsMax || this.#waitingBytes >= batchBytesMax)
       this.flush()
-    else this.#timer ??= this.#scheduler.after(stubDelayMaxMs, this.flush)
+    else this.#timer ??= afterCoarse(this.#scheduler, stubDelayMs(message), this.flush)
   }
 
   /** Sends the waiting stubs. Call it before each copy, which must not overtake them. */
@@ -193,4 +196,9 @@ export class StubSender implements TopicLaneListener {
     for (const message of this.#sent.get(id) ?? []) this.#kept.give(message)
     this.#sent.delete(id)
   }
+}
+
+function stubDelayMs({ subscribers }: KeptMessage): number {
+  const { minMs, perSubscriberMs, maxMs } = stubDelay
+  return Math.min(Math.max(minMs, subscribers * perSubscriberMs), maxMs)
 }
