@@ -1,4 +1,5 @@
 import {
+  afterCoarse,
   type HostPort,
   isError,
   type Random,
@@ -203,20 +204,24 @@ export class RegistryDiscovery implements Discovery {
     this.#calmRounds = this.#isCalm() ? this.#calmRounds + 1 : 0
     const delayMs = this.#nextDelayMs()
     this.#waitedMs = this.#problem === null ? this.#waitedMs + delayMs : 0
-    this.#schedule(delayMs, this.#turnTakers().length)
+    this.#schedule(scheduler.nowMs() + delayMs, this.#turnTakers().length)
   }
 
   /** A long pause is taken in steps, so that a doubt ends it, or the loss of half of the members. */
-  #schedule(leftMs: number, members: number): void {
+  #schedule(roundMs: number, members: number): void {
     const { scheduler, isInDoubt } = this.#self
-    const stepMs = leftMs < 1.5 * memberIntervalMs ? leftMs : memberIntervalMs
-    const dueMs = scheduler.nowMs() + stepMs
-    this.#timer = scheduler.after(stepMs, () => {
-      const isDue = stepMs === leftMs || scheduler.nowMs() - dueMs > stallMs
+    const leftMs = roundMs - scheduler.nowMs()
+    const isLast = leftMs < 1.5 * memberIntervalMs
+    const dueMs = isLast ? roundMs : scheduler.nowMs() + memberIntervalMs
+    const step = (): void => {
+      const isDue = isLast || scheduler.nowMs() - dueMs > stallMs
       if (isDue || isInDoubt?.() === true || this.#turnTakers().length <= members / 2)
         void this.#runRound(dueMs)
-      else this.#schedule(leftMs - stepMs, members)
-    })
+      else this.#schedule(roundMs, members)
+    }
+    this.#timer = isLast
+      ? scheduler.after(leftMs, step)
+      : afterCoarse(scheduler, memberIntervalMs, step)
   }
 
   #report(atMs: number, dueMs: number): void {

@@ -143,7 +143,7 @@ export { type Group, hasTags, isInGroup, type TagFilter } from './core/tag-group
 export { callListener, catchRejection, isThenable } from './core/thenable.ts'
 export { type HeapTimer, TimerHeap } from './core/timer-heap.ts'
 export { TokenBucket } from './core/token-bucket.ts'
-export { type TurnPace, type Turns, untilTurnMs } from './core/turns.ts'
+export { PolledCheck, type TurnPace, type Turns, untilTurnMs } from './core/turns.ts'
 export { UnblockedClock } from './core/unblocked-clock.ts'
 export { utf8Decode, utf8Encode } from './core/utf8.ts'
 export { varintLength, writeVarint } from './core/varint.ts'

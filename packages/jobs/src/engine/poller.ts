@@ -10,7 +10,7 @@ const pollIntervalMs = 500
 const dueDelayMinMs = 10
 
 /** A job that no member has announced is found within a second, even if one node misses its turn. */
-const restingPace: TurnPace = { stepMs: 400, periodMsMax: 2_000 }
+const restingPace: TurnPace = { stepMs: 400, periodMsMax: 4_000 }
 /** A poll this shortly before a turn serves as that turn. */
 const servedMs = 50
 /** The polls before a node rests: after its start, until the members know of it, and after the last sign of a backlog. */

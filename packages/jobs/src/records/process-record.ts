@@ -1,7 +1,7 @@
-import type { MessageStore, Scheduler, TimerHandle } from '@nodosum/kernel'
+import { afterCoarse, type MessageStore, type Scheduler, type TimerHandle } from '@nodosum/kernel'
 import { asciiJson, within } from '@nodosum/kernel/internal'
 
-/** A process that is killed loses the changes of this interval. */
+/** By default, a process that is killed loses the changes of this interval. */
 export const saveIntervalMs = 2_000
 /** A shutdown waits no longer than this for a database that hangs. */
 const closeTimeoutMs = 1_000
@@ -22,21 +22,28 @@ export class ProcessRecord<Value> {
   readonly #dependencies: ProcessRecordDependencies
   readonly #id: string
   readonly #snapshot: Snapshot<Value>
+  readonly #intervalMs: number
   #timer: TimerHandle | null = null
   #saving: Promise<void> | null = null
   #isChanged = false
   #isClosed = false
 
-  constructor(kind: string, snapshot: Snapshot<Value>, dependencies: ProcessRecordDependencies) {
+  constructor(
+    kind: string,
+    snapshot: Snapshot<Value>,
+    dependencies: ProcessRecordDependencies,
+    intervalMs: number = saveIntervalMs,
+  ) {
     this.#dependencies = dependencies
     this.#id = `${kind} ${dependencies.store.records.cluster}`
     this.#snapshot = snapshot
+    this.#intervalMs = intervalMs
   }
 
   changed(): void {
     if (this.#isClosed) return
     this.#isChanged = true
-    this.#timer ??= this.#dependencies.scheduler.after(saveIntervalMs, () => {
+    this.#timer ??= afterCoarse(this.#dependencies.scheduler, this.#intervalMs, () => {
       this.#saving = this.#save().then(() => {
         this.#timer = null
         if (this.#isChanged) this.changed()

@@ -1,4 +1,4 @@
-import type { JobCounts, JobReport, TimerHandle } from '@nodosum/kernel'
+import { afterCoarse, type JobCounts, type JobReport, type TimerHandle } from '@nodosum/kernel'
 import {
   BoundedMap,
   Histogram,
@@ -177,7 +177,7 @@ export class JobStats {
     const { scheduler } = this.#dependencies
     this.#isStale = true
     if (this.#timer !== null || this.#isCounting || this.#isClosed) return
-    this.#timer = scheduler.after(countIntervalMinMs, () => void this.#count())
+    this.#timer = afterCoarse(scheduler, countIntervalMinMs, () => void this.#count())
   }
 
   countTables(tables: TableSizes): void {

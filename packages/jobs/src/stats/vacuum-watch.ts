@@ -1,4 +1,5 @@
 import { type HealthProblem, isNodosumError } from '@nodosum/kernel'
+import { PolledCheck } from '@nodosum/kernel/internal'
 import type { OutboxDependencies } from '../ports.ts'
 
 const intervalMs = 15_000
@@ -13,11 +14,11 @@ type VacuumWatchDependencies = Pick<OutboxDependencies, 'store' | 'scheduler' | 
 export class VacuumWatch {
   readonly #dependencies: VacuumWatchDependencies
   #found: { readonly problem: HealthProblem; readonly atMs: number } | null = null
-  #nextMs: number
+  readonly #pace: PolledCheck
 
   constructor(dependencies: VacuumWatchDependencies) {
     this.#dependencies = dependencies
-    this.#nextMs = dependencies.scheduler.nowMs() + intervalMs
+    this.#pace = new PolledCheck(dependencies.scheduler.nowMs() + intervalMs)
   }
 
   problems(): HealthProblem[] {
@@ -29,16 +30,18 @@ export class VacuumWatch {
   async polled(): Promise<void> {
     const { store, scheduler, logger } = this.#dependencies
     const atMs = scheduler.nowMs()
-    if (atMs < this.#nextMs) return
-    this.#nextMs = atMs + intervalMs
+    if (!this.#pace.polled(atMs)) return
+    this.#pace.dueAt(atMs + intervalMs)
     try {
       const problem = await store.shared?.queues.checkVacuum(atMs)
       if (problem && this.#found === null)
         logger.warn({ event: 'store.old_snapshot' }, `${problem.detail}. ${problem.remedy}`)
       this.#found = problem ? { problem, atMs } : null
+      if (problem) this.#pace.dueAt(atMs + intervalMs, true)
     } catch (error) {
       // Jobs work without this check, and the polls report an outage.
-      if (isNodosumError(error) && error.class === 'permanent') this.#nextMs = atMs + afterDenialMs
+      if (isNodosumError(error) && error.class === 'permanent')
+        this.#pace.dueAt(atMs + afterDenialMs)
     }
   }
 }

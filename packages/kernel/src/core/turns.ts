@@ -30,3 +30,29 @@ export function untilTurnMs(
   const sinceMs = (((clockMs + servedMs - turnMs) % periodMs) + periodMs) % periodMs
   return servedMs + periodMs - sinceMs
 }
+
+const pollsPerCheck = 8
+
+/**
+ * Paces a check that follows a node's polls. Nodes that take turns poll rarely, so it also waits for a number of polls,
+ * and the checks of all nodes then grow no faster than their polls.
+ */
+export class PolledCheck {
+  #dueMs: number
+  #polls = 0
+
+  constructor(dueMs: number) {
+    this.#dueMs = dueMs
+  }
+
+  /** Counts a poll, and returns whether the check is due. */
+  polled(nowMs: number): boolean {
+    return ++this.#polls >= pollsPerCheck && nowMs >= this.#dueMs
+  }
+
+  /** @param isUrgent whether the next poll from then on is enough, as while there is a problem */
+  dueAt(dueMs: number, isUrgent = false): void {
+    this.#dueMs = dueMs
+    this.#polls = isUrgent ? pollsPerCheck : 0
+  }
+}

@@ -1,4 +1,5 @@
 import { type DatabaseClient, type Logger, NodosumError } from '@nodosum/kernel'
+import { PolledCheck } from '@nodosum/kernel/internal'
 import type { ClusterRecord } from './cluster-record.ts'
 import { finishMigrations } from './late-migrations.ts'
 import type { PostgresConnection } from './postgres-connection.ts'
@@ -25,7 +26,7 @@ interface WatchedSchema {
 export class SchemaWatch {
   problem: NodosumError | null = null
   readonly #watched: WatchedSchema
-  #checkAtMs = performance.now() + intervalMs
+  readonly #pace = new PolledCheck(performance.now() + intervalMs)
   #migrateAtMs: number
   #retryMs = intervalMs
 
@@ -37,13 +38,15 @@ export class SchemaWatch {
   /** Starts the work that is due. */
   tick(): void {
     if (performance.now() >= this.#migrateAtMs) void this.#migrate()
-    // The polls report an outage.
-    if (performance.now() >= this.#checkAtMs)
-      Promise.all([this.check(), this.#watched.record.refresh()]).catch(() => undefined)
+    if (!this.#pace.polled(performance.now())) return
+    // One after the other, or they would open a second connection. The polls report an outage.
+    this.check()
+      .finally(() => this.#watched.record.refresh())
+      .catch(() => undefined)
   }
 
   async check(): Promise<void> {
-    this.#checkAtMs = Number.POSITIVE_INFINITY
+    this.#pace.dueAt(Number.POSITIVE_INFINITY)
     try {
       const { connection, schema, logger } = this.#watched
       const problem = (await repairSequence(connection, schema, logger)) ?? (await this.#repairId())
@@ -51,7 +54,7 @@ export class SchemaWatch {
         logger?.warn({ event: 'store.tables_changed' }, problem.message)
       this.problem = problem
     } finally {
-      this.#checkAtMs = performance.now() + intervalMs
+      this.#pace.dueAt(performance.now() + intervalMs, this.problem !== null)
     }
   }
 
