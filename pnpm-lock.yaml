@@ -116,6 +116,9 @@ importers:
 
   apps/cli:
     dependencies:
+      '@nodosum/adapters':
+        specifier: workspace:^
+        version: link:../../packages/adapters
       '@nodosum/admin':
         specifier: workspace:^
         version: link:../../packages/admin

@@ -3,6 +3,7 @@ import { duration, milliseconds } from '../format.ts'
 import { joinLines, paint, table } from '../output.ts'
 import { networkRemarks } from './network-faults.ts'
 import { latencyBoundsMs, type Report } from './protocol.ts'
+import { quantileOf } from './quantile.ts'
 
 interface Totals {
   readonly answered: number
@@ -47,13 +48,8 @@ export function totalsOf(reports: readonly Report[]): Totals {
   )
   const answered = sum(counts, Number)
   const quantile = (share: number): number | null => {
-    let below = 0
-    for (const [at, count] of counts.entries()) {
-      below += count
-      if (below > 0 && below >= share * answered)
-        return Math.round(Number(latencyBoundsMs[at] ?? latencyBoundsMs.at(-1)))
-    }
-    return null
+    const ms = quantileOf(counts, latencyBoundsMs, share)
+    return ms === null ? null : Math.round(ms)
   }
   const failedByCode: Record<string, number> = {}
   for (const [code, count] of reports.flatMap(({ failed }) => Object.entries(failed)))
