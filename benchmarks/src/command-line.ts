@@ -3,17 +3,21 @@ import { parseArgs } from 'node:util'
 import { everydayCases, everydaySubjects } from './everyday/cases.ts'
 import { goalBaseline } from './goals.ts'
 import { type Part, parts } from './parts.ts'
+import { wholeAppCases, wholeAppSubjects } from './whole-app/cases.ts'
 
 export const help: string = `npm run bench -- [options]
 
-Runs every case except everyday traffic by default, each in separate processes on this machine.
+Runs every case except everyday traffic and the whole app by default, each in separate processes on this machine.
 
   --everyday         Only everyday traffic. --case then takes request-N, message-N or publish-N with 3, 10, 50 or
                      100 processes, or another case of src/everyday/cases.ts, such as hubs-100 or keyed-30.
                      --save adds each run to the saved ones.
-  --subject NAME     With --everyday: only this one of ${everydaySubjects.join(', ')}. May be repeated.
-  --warm-up SECONDS  With --everyday: the length of the cold phase. Default: the case's own.
-  --seconds SECONDS  With --everyday: the length of each warm phase. Default: 10.
+  --whole-app        Only the whole app. --case then takes ${[...wholeAppCases.keys()].join(', ')};
+                     the last two run only if they are named. --save adds each run to the saved ones.
+  --subject NAME     Only this subject. May be repeated. With --everyday: ${everydaySubjects.join(', ')}.
+                     With --whole-app: ${wholeAppSubjects.join(', ')}.
+  --warm-up SECONDS  With either: the length of the cold phase. Default: the case's own.
+  --seconds SECONDS  With either: the length of each warm phase. Default: 10, and 15 for the whole app.
   --render           Measures nothing; writes the pages and the capacity coefficients from the saved results.
 
   --case NAME        Only this case and what it is compared with. May be repeated.
@@ -32,12 +36,13 @@ Runs every case except everyday traffic by default, each in separate processes o
   --built            Uses the existing build of the packages.
   --profile          Adds a round that profiles the Node.js processes, into .nodosum/profiles.
   --json             Prints the results as JSON.
-  --save             With --part or --everyday: writes benchmarks/results and the pages that show them.
+  --save             With --part, --everyday or --whole-app: writes benchmarks/results and the pages that show them.
 `
 
 export interface Flags {
   readonly case: readonly string[]
   readonly everyday: boolean
+  readonly wholeApp: boolean
   readonly subject: readonly string[]
   readonly warmUpS: number | undefined
   readonly seconds: number | undefined
@@ -63,6 +68,7 @@ export function flagsOf(args: readonly string[]): Flags {
     options: {
       case: { type: 'string', multiple: true, default: [] },
       everyday: { type: 'boolean', default: false },
+      'whole-app': { type: 'boolean', default: false },
       subject: { type: 'string', multiple: true, default: [] },
       'warm-up': { type: 'string' },
       seconds: { type: 'string' },
@@ -81,20 +87,23 @@ export function flagsOf(args: readonly string[]): Flags {
       help: { type: 'boolean', default: false },
     },
   })
-  const { peers } = values
+  const { peers, 'whole-app': wholeApp } = values
   const rounds = countOf('--rounds', values.rounds)
   const warmUpS = countOf('--warm-up', values['warm-up'])
   const seconds = countOf('--seconds', values.seconds)
-  assertKnown('subject', values.subject, everydaySubjects)
+  assertKnown('subject', values.subject, wholeApp ? wholeAppSubjects : everydaySubjects)
+  if (wholeApp) assertKnown('case', values.case, [...wholeAppCases.keys()])
   if (values.everyday) assertKnown('case', values.case, [...everydayCases.keys()])
   assertKnown('part', values.part, parts)
   const part = values.part as Part[]
   if (part.length > 0 && (values.everyday || values.capacity || values.case.length > 0))
     throw new Error('--part cannot be combined with --everyday, --capacity or --case')
-  if (values.save && (values.brief || !(values.everyday || part.length > 0)))
-    throw new Error('--save needs --part or --everyday, without --brief')
+  if (wholeApp && (values.everyday || values.capacity || part.length > 0))
+    throw new Error('--whole-app cannot be combined with --everyday, --capacity or --part')
+  if (values.save && (values.brief || !(values.everyday || wholeApp || part.length > 0)))
+    throw new Error('--save needs --part, --everyday or --whole-app, without --brief')
   if (peers !== 'all' && peers !== 'none') throw new Error('--peers must be all or none')
-  return { ...values, part, rounds, warmUpS, seconds, peers }
+  return { ...values, part, rounds, warmUpS, seconds, peers, wholeApp }
 }
 
 function countOf(flag: string, text: string | undefined): number | undefined {

@@ -26,6 +26,9 @@ import { canReadUsage } from './process-usage.ts'
 import { saveMeasurements, summaryOf } from './report.ts'
 import { scheduleOf } from './schedule.ts'
 import type { CaseResult } from './statistics.ts'
+import { wholeAppFile } from './whole-app/cases.ts'
+import { measureWholeApp } from './whole-app/command.ts'
+import { checkWholeAppGoals } from './whole-app/goals.ts'
 
 const root = join(import.meta.dirname, '../..')
 /** These workloads run the built packages. */
@@ -51,9 +54,13 @@ if (flags.help) {
 }
 // Exit handlers remove the network namespaces, and do not run when a signal ends the process.
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1))
-if (flags.everyday || flags.render) {
+if (flags.everyday || flags.wholeApp || flags.render) {
+  if (flags.wholeApp && !(await measureWholeApp(flags))) process.exitCode = 1
   if (flags.everyday && !(await measureEveryday(flags))) process.exitCode = 1
-  if (flags.render) fitEveryday()
+  if (flags.render) {
+    fitEveryday()
+    console.log(goalLines(checkWholeAppGoals(wholeAppFile.read())))
+  }
   if (flags.render || flags.save) writePages()
   process.exit()
 }
@@ -203,3 +210,4 @@ for (const { part, asked, chosen } of plans) {
   if (flags.judge) judge(results, asked)
 }
 if (isAllGoals && !(await measureEveryday({ ...flags, built: isBuilt }))) process.exitCode = 1
+if (isAllGoals && !(await measureWholeApp({ ...flags, built: isBuilt }))) process.exitCode = 1

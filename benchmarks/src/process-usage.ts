@@ -19,9 +19,14 @@ export function wakeUpsOf(pid: number): number {
 
 const usPerTick = 10_000
 
+/** The CPU time of the children that have ended, in microseconds. */
+export function endedChildrenUsOf(pid: number): number {
+  return statOf(pid).endedChildrenUs
+}
+
 /** The CPU time of a process and of its children, running or ended, in microseconds. */
 export function familyCpuUsOf(pid: number): number {
-  let us = cpuUsOf(pid) + statOf(pid).endedChildrenUs
+  let us = cpuUsOf(pid) + endedChildrenUsOf(pid)
   for (const other of readdirSync('/proc').map(Number).filter(Number.isInteger)) {
     try {
       if (statOf(other).parent === pid) us += cpuUsOf(other)

@@ -11,7 +11,7 @@ import { checkEverydayGoals } from '../src/everyday/goals.ts'
 import { KeyedLedger } from '../src/everyday/keyed-ledger.ts'
 import { keyedPage, keyedSummary } from '../src/everyday/keyed-pages.ts'
 import { everydayPage } from '../src/everyday/pages.ts'
-import { type Run, savedRuns } from '../src/everyday/runs.ts'
+import { everydayFile, type Run } from '../src/everyday/runs.ts'
 import { goalBaseline } from '../src/goals.ts'
 import { speedSection } from '../src/pages/overview.ts'
 
@@ -217,7 +217,7 @@ it('the fit counts a run with failed calls, and keeps a case that broke off as u
   expect(samples.map((sample) => errorOf(sample, costs) < 0.3)).toEqual([false, true])
 })
 
-it.each(calibrationSamples(savedRuns()))(
+it.each(calibrationSamples(everydayFile.read()))(
   'nodosum capacity is within 30 percent of the saved $name',
   ({ load, nodes, busy }) => {
     expect(Math.abs(capacityOf(load, nodes).eachNode.busy / busy - 1)).toBeLessThanOrEqual(0.3)

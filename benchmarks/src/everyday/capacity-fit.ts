@@ -2,9 +2,10 @@
 import { busyOf, type Load } from '../../../apps/cli/src/capacity/capacity.ts'
 import type { SparseCosts } from '../../../apps/cli/src/capacity/constants.ts'
 import measurements from '../../../apps/cli/src/capacity/measurements.json' with { type: 'json' }
+import { figuresOf, runsOf } from '../saved-runs.ts'
 import { median } from '../statistics.ts'
 import { everydayCases } from './cases.ts'
-import { figuresOf, type Run, runsOf } from './runs.ts'
+import type { Run } from './runs.ts'
 
 /** A case in the terms of the calculator, with the measured share of a core that each process used. */
 interface Sample {

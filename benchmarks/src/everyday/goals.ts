@@ -1,9 +1,10 @@
 /** The goals for everyday traffic. `of` is a case, and `to` the subject or the other case to divide by. */
 import type { Goal } from '../goal.ts'
 import { type GoalResult, goalBaseline, judge } from '../goals.ts'
+import { figuresOf, ratiosOf, roundsNeeded, runsOf } from '../saved-runs.ts'
 import { median } from '../statistics.ts'
 import { everydayCases } from './cases.ts'
-import { type Figure, figuresOf, type Run, ratiosOf, runsOf } from './runs.ts'
+import type { Figure, Run } from './runs.ts'
 
 const titles = {
   cpuUs: 'CPU time per call',
@@ -62,10 +63,6 @@ export const everydayGoals: readonly ReturnType<typeof goalFor>[] = [
   goalFor('keyed-30', 'churnCpuUs', { to: 'baseline', atMost: 1.15, aim: 1 }),
   goalFor('keyed-3', 'topicCpuUs', { to: 'baseline', atMost: 1.15, aim: 1 }),
 ]
-
-export function roundsNeeded(processes: number): number {
-  return processes < 50 ? 5 : 3
-}
 
 /**
  * Too few rounds, another warm-up than the case's, or a failed run of Nodosum leave a goal undecided.

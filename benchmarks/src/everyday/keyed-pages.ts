@@ -1,10 +1,11 @@
 /** Renders the runs of keyed traffic. What was not measured has no row. */
 import { goalTable } from '../goal-table.ts'
+import { medianOf, middleOf, ratiosOf, roundsText, runsOf } from '../saved-runs.ts'
 import { figureText, markdownTable, notMeasured, runText } from '../table.ts'
 import { everydayCases, everydaySubjects, type KeyedPhase, keyedPhasesOf } from './cases.ts'
 import { checkEverydayGoals } from './goals.ts'
-import { medianOf, middleOf, nameOf, roundsText } from './pages.ts'
-import { latestRuns, type Run, ratiosOf, runsOf } from './runs.ts'
+import { nameOf } from './pages.ts'
+import { latestRuns, type Run } from './runs.ts'
 
 const titles = {
   topic: 'topics',

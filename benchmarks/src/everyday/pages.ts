@@ -1,8 +1,8 @@
 /** Renders the runs of everyday traffic. What was not measured has no row, or an empty cell. */
-import { median } from '../statistics.ts'
+import { figuresOf, medianOf, middleOf, ratiosOf, roundsText, runsOf } from '../saved-runs.ts'
 import { figureText, markdownTable, notMeasured, runText } from '../table.ts'
 import { type EverydayCase, everydayCases, everydaySubjects } from './cases.ts'
-import { type Figure, figuresOf, latestRuns, type Run, ratiosOf, runsOf } from './runs.ts'
+import { type Figure, latestRuns, type Run } from './runs.ts'
 
 const names: Readonly<Record<string, string>> = {
   nodosum: '**Nodosum**',
@@ -101,21 +101,6 @@ export function nameOf({ subject, version }: Run): string {
   return names[subject] ?? `commit ${version}`
 }
 
-export function roundsText(runs: readonly Run[]): string {
-  const failed = runs.filter(({ failure }) => failure !== undefined).length
-  return failed === 0 ? String(runs.length) : `${runs.length} (${failed} failed)`
-}
-
 function cellOf(runs: readonly Run[], figure: Figure): string {
   return figureText(medianOf(runs, figure))
-}
-
-/** NaN if no run has the figure. */
-export function medianOf(runs: readonly Run[], figure: Figure): number {
-  return middleOf(figuresOf(runs, figure))
-}
-
-/** With few rounds, the lower median would be the best run, so this averages the two middle values. */
-export function middleOf(values: readonly number[]): number {
-  return (median(values) - median(values.map((value) => -value))) / 2
 }

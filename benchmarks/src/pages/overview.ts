@@ -1,8 +1,9 @@
 /** The figures of the benchmarks' first screen and of the project's README. */
 import { everydayCases } from '../everyday/cases.ts'
-import { failedCallsText, medianOf } from '../everyday/pages.ts'
-import { type Figure, latestRuns, type Run, runsOf } from '../everyday/runs.ts'
+import { failedCallsText } from '../everyday/pages.ts'
+import { type Figure, latestRuns, type Run } from '../everyday/runs.ts'
 import type { Part } from '../parts.ts'
+import { medianOf, runsOf } from '../saved-runs.ts'
 import type { CaseResult, Report } from '../statistics.ts'
 import { figureText, markdownTable, processorName } from '../table.ts'
 

@@ -3,10 +3,12 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { keyedPage, keyedSummary } from '../everyday/keyed-pages.ts'
 import { everydayPage } from '../everyday/pages.ts'
-import { savedRuns } from '../everyday/runs.ts'
+import { everydayFile } from '../everyday/runs.ts'
 import { jobsSummary } from '../jobs/jobs-page.ts'
 import { type Part, parts, savedPart } from '../parts.ts'
 import type { Report } from '../statistics.ts'
+import { wholeAppFile } from '../whole-app/cases.ts'
+import { wholeAppPage } from '../whole-app/page.ts'
 import { connectionsText, firstScreen, speedSection } from './overview.ts'
 import { linkTable, partSection } from './part-tables.ts'
 
@@ -20,13 +22,16 @@ function shownPart(part: Part): Report | undefined {
 
 /** The text that each page must have, by its absolute path. Pages omit the baseline, which serves only `--judge`. */
 export function renderedPages(): Map<string, string> {
-  const runs = savedRuns().filter(({ subject }) => subject !== 'baseline')
+  const runs = everydayFile.read().filter(({ subject }) => subject !== 'baseline')
   const saved = { runs, part: shownPart }
   const casesOf = (...names: typeof parts) => names.flatMap((part) => shownPart(part)?.cases ?? [])
   const pages = new Map([
     filled('README.md', { speed: speedSection(saved) }),
     filled('benchmarks/README.md', { overview: firstScreen(saved) }),
     filled('benchmarks/RESULTS.md', {
+      'whole-app': wholeAppPage(
+        wholeAppFile.read().filter(({ subject }) => subject !== 'baseline'),
+      ),
       everyday: everydayPage(saved.runs),
       keyed: keyedPage(saved.runs),
       ...Object.fromEntries(parts.map((part) => [part, partSection(part, shownPart(part))])),
