@@ -22,7 +22,10 @@
     - npx nodosum audit verify …
 
 - test: apps/cli/test/load-test.test.ts
-  commands: [npx nodosum load-test …]
+  commands: [npx nodosum load-test --seed …]
+
+- test: apps/cli/test/load-test-postgres.test.ts
+  commands: [npx nodosum load-test --postgres …]
 
 - test: docs/test/recovery.test.ts
   commands:

@@ -1284,6 +1284,7 @@ requirements:
       - chaos/test/load/judgement.test.ts
       - chaos/test/load/goodput.test.ts
       - chaos/test/load/cpu-quota.test.ts
+      - apps/cli/test/load-test-postgres.test.ts
   - id: 7.4.3
     requirement: "load: gradual growth from 0 to 100 nodes"
     status: done

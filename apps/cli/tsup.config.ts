@@ -6,6 +6,7 @@ const command = programBuild({
     preload: 'src/preload.ts',
     'dev-postgres': 'src/dev/postgres-host.ts',
     'dev-preload': 'src/dev/preload.ts',
+    'load-test-shop': 'src/load-test/shop/worker.ts',
     'load-test-worker': 'src/load-test/worker.ts',
   },
 })

@@ -72,6 +72,7 @@ await build({
     preload: 'apps/cli/src/preload.ts',
     'dev-postgres': 'apps/cli/src/dev/postgres-host.ts',
     'dev-preload': 'apps/cli/src/dev/preload.ts',
+    'load-test-shop': 'apps/cli/src/load-test/shop/worker.ts',
     'load-test-worker': 'apps/cli/src/load-test/worker.ts',
   },
 })

@@ -5,27 +5,23 @@ import { integerIn, numberIn, parseDuration } from '../format.ts'
 import type { LoadTestFlags } from '../load-test/machine.ts'
 
 const dayMs = 86_400_000
+const defaultRates = { requests: 100, orders: 10 }
+
+type Optional = 'seed' | 'machines' | 'rate'
+type Flags = Omit<LoadTestFlags, Optional> &
+  Partial<Pick<LoadTestFlags, Optional>> & { readonly postgres?: boolean }
 
 export function loadTest(program: Command): void {
   program
     .command('load-test')
-    .description('Run a load test or a soak test across your machines.')
-    .requiredOption(
-      '--seed <address>',
-      'IP address of the machine that prints the result',
-      parseAddress,
-    )
-    .requiredOption(
-      '--machines <count>',
-      'number of machines that run this command',
-      integerIn(1, 1_000),
-    )
+    .description('Run a load test or a soak test across your machines, or on your PostgreSQL.')
+    .option('--seed <address>', 'IP address of the machine that prints the result', parseAddress)
+    .option('--machines <count>', 'number of machines that run this command', integerIn(1, 1_000))
     .option('-n, --processes <count>', 'number of processes on this machine', integerIn(1, 500), 2)
     .option(
       '--rate <number>',
-      'requests per second, cluster-wide, up to 100000',
+      `calls per second, cluster-wide, up to 100000 (default: ${defaultRates.requests} requests, or ${defaultRates.orders} orders)`,
       numberIn(1, 100_000),
-      100,
     )
     .addOption(
       new Option('--duration <time>', 'length of the test, such as 90s, 10min or 24h')
@@ -38,15 +34,18 @@ export function loadTest(program: Command): void {
       integerIn(1, 65_000),
       7_100,
     )
+    .addOption(
+      new Option(
+        '--postgres',
+        'run a shop on this machine, with the database of DATABASE_URL or PGHOST',
+      ).conflicts(['seed', 'machines', 'port']),
+    )
     .option('--hubs', 'route quiet pairs through hubs')
     .option('--json', 'output as JSON')
     .addHelpText('after', help)
-    .action(async (flags: LoadTestFlags) => {
-      if (flags.machines * flags.processes < 2)
-        throw new Failure('usage', 'A load test needs at least two processes. Raise --processes')
-      const { runMachine } = await import('../load-test/machine.ts')
+    .action(async (flags: Flags) => {
       try {
-        if (!(await runMachine(flags))) process.exitCode = exitCodes.failed
+        if (!(await run(flags))) process.exitCode = exitCodes.failed
       } finally {
         // The nodes have no work worth a drain. The delay lets their last replies and the output leave.
         setTimeout(() => process.exit(), 1_000).unref()
@@ -54,12 +53,31 @@ export function loadTest(program: Command): void {
     })
 }
 
+/** Resolves to whether the test has passed. */
+async function run({ seed, machines, rate, ...flags }: Flags): Promise<boolean> {
+  if (flags.postgres) {
+    const { runShop } = await import('../load-test/shop/run-shop.ts')
+    return runShop({ ...flags, rate: rate ?? defaultRates.orders })
+  }
+  if (seed === undefined || machines === undefined)
+    throw new Failure('usage', 'Pass --seed and --machines, or --postgres')
+  if (machines * flags.processes < 2)
+    throw new Failure('usage', 'A load test needs at least two processes. Raise --processes')
+  const { runMachine } = await import('../load-test/machine.ts')
+  return runMachine({ ...flags, seed, machines, rate: rate ?? defaultRates.requests })
+}
+
 const help = `
 Run the same command on each machine, with the same NODOSUM_SECRET. It exits with 1 if a call
 failed or a machine went missing.
 
-Example:
-  nodosum load-test --seed 10.0.0.1 --machines 3 --processes 4 --rate 500 --duration 10min`
+With --postgres, each order passes a rate limit, state per key, a request, a lock, a transaction
+with two jobs, and a topic. The test creates a schema of its own, and removes it at the end. It
+exits with 1 if an order failed, or a job was lost or ran twice.
+
+Examples:
+  nodosum load-test --seed 10.0.0.1 --machines 3 --processes 4 --rate 500 --duration 10min
+  nodosum load-test --postgres --processes 10 --rate 20 --duration 5min`
 
 /** A host's own name often resolves to a loopback address there, at which the others could not reach it. */
 function parseAddress(text: string): string {

@@ -14,13 +14,19 @@ interface Connected {
   readonly name: string
 }
 
-/** No message quotes the URL, because it contains the password. */
-export async function openPool(settings: DatabaseSettings): Promise<Connected> {
+/**
+ * No message quotes the URL, because it contains the password.
+ *
+ * @param max the most connections of the pool
+ */
+export async function openPool(settings: DatabaseSettings, max = 3): Promise<Connected> {
   if (settings.problem !== undefined) throw new Failure('config', settings.problem)
   checkUrl(settings.url)
   const tls = new DatabaseTls(settings)
   try {
-    return await (tls.mode === undefined ? negotiate(tls) : connect(tls.poolConfig(tls.mode)))
+    return await (tls.mode === undefined
+      ? negotiate(tls, max)
+      : connect(tls.poolConfig(tls.mode), max))
   } catch (error) {
     if (error instanceof Failure) throw error
     const { code = '', message } = error as NodeJS.ErrnoException
@@ -47,9 +53,9 @@ function checkUrl(url: string): void {
 }
 
 /** Starts without TLS, as the driver does for the nodes, so a second attempt is never the weaker one. */
-async function negotiate(tls: DatabaseTls): Promise<Connected> {
+async function negotiate(tls: DatabaseTls, max: number): Promise<Connected> {
   try {
-    const connected = await connect(tls.poolConfig('disable'))
+    const connected = await connect(tls.poolConfig('disable'), max)
     if (tls.isPresumed)
       printNotice(
         `The database connection is not encrypted. Set ${tls.spell('sslmode=verify-full')}`,
@@ -57,18 +63,18 @@ async function negotiate(tls: DatabaseTls): Promise<Connected> {
     return connected
   } catch (refusal) {
     if (!demandsTls.test((refusal as Error).message)) throw refusal
-    return await connect(tls.poolConfig('verify-full')).catch((error: Error) => {
+    return await connect(tls.poolConfig('verify-full'), max).catch((error: Error) => {
       throw lacksTls(error.message) ? refusal : error
     })
   }
 }
 
-async function connect(config: pg.PoolConfig): Promise<Connected> {
+async function connect(config: pg.PoolConfig, max: number): Promise<Connected> {
   const pool = new pg.Pool({
     ...config,
     connectionTimeoutMillis: connectTimeoutMs,
     fallback_application_name: 'nodosum-cli',
-    max: 3,
+    max,
   })
   // The next statement reports a connection that broke while it was idle.
   pool.on('error', () => undefined)

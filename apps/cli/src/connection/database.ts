@@ -12,6 +12,9 @@ import type { ClusterSettings, DatabaseSettings } from './settings.ts'
 const rowAgeMaxMs = 60_000
 const seedNodesMax = 8
 
+/** Begins the name of the schema that `nodosum load-test --postgres` has while it runs. */
+export const loadTestSchemaPrefix = 'nodosum_load_test_'
+
 /** One cluster's part of the database. */
 export interface Database {
   readonly cluster: string
@@ -54,7 +57,9 @@ function chooseSchema(found: string[], named: string | undefined, database: stri
       'unavailable',
       `The database "${database}" has no current Nodosum tables, and the CLI creates none. Check DATABASE_URL or PGDATABASE, or start a node first`,
     )
-  const schema = named ?? (found.length === 1 ? found[0] : undefined)
+  // A load test beside the user's cluster must not make the operators' commands ambiguous.
+  const lasting = found.filter((name) => !name.startsWith(loadTestSchemaPrefix))
+  const schema = named ?? (lasting.length === 1 ? lasting[0] : undefined)
   if (schema !== undefined && found.includes(schema)) return schema
   throw new Failure('usage', `Pass --schema with one of these: ${found.join(', ')}`)
 }
