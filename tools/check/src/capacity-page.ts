@@ -13,6 +13,7 @@ import {
   type Transport,
 } from '../../../apps/cli/src/capacity/constants.ts'
 import measurements from '../../../apps/cli/src/capacity/measurements.json' with { type: 'json' }
+import { databaseSection } from './capacity-database.ts'
 
 const sizes = [3, 10, 20, 50, 100, 200, 500, 1_000]
 const loads = [1_000, 10_000, 100_000, 1_000_000]
@@ -132,6 +133,8 @@ command prints. Allow for them in a container's memory limit.
 Rates are for the whole cluster, with 512-byte payloads over QUIC and one spare process.
 
 ${loadTable()}
+
+${databaseSection()}
 
 ## Formulas
 
