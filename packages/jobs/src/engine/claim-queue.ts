@@ -55,6 +55,8 @@ export class ClaimQueue {
   inFlight = 0
   /** Whether a job is being inserted that may get one of this node's slots. */
   isOffering = false
+  /** The position of the last job that this node has written to the queue. */
+  ownPosition = 0
   #claims = 0
   #returning = 0
   #needsSweep = false

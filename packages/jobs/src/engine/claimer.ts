@@ -58,16 +58,17 @@ function inStartOrder(claimed: [ClaimQueue, StoredMessage, Claim][]): typeof cla
 
 /**
  * Whether a full claim may have left jobs behind whose wake-ups were lost. An old job suggests it, because it has used up the
- * count of a later one. Without slots, the wake-ups may come from the user's code, so their counts are never trusted.
+ * count of a later one, unless it is this node's latest and its transaction was slow. Without slots, the wake-ups may come from the user's code, so their counts are never trusted.
  */
 function mayHaveMore(
-  { workers }: ClaimQueue,
+  { workers, ownPosition }: ClaimQueue,
   claimed: readonly StoredMessage[],
   nowMs: number,
 ): boolean {
   if (workers.mode() === 'open') return true
   return claimed.some(
-    ({ acceptedMs, runAtMs }) => runAtMs === undefined && nowMs - acceptedMs > promptMs,
+    ({ position, acceptedMs, runAtMs }) =>
+      position !== ownPosition && runAtMs === undefined && nowMs - acceptedMs > promptMs,
   )
 }
 
@@ -116,7 +117,9 @@ export class Claimer {
     this.schedule()
   }
 
-  added(route: string, jobs: NewJobs): void {
+  /** @param ownPosition that of a job which this node has just written */
+  added(route: string, jobs: NewJobs, ownPosition?: number): void {
+    if (ownPosition !== undefined) this.#queue(route).ownPosition = ownPosition
     if (jobs.isUncommitted && !this.#dependencies.state.isClosed)
       this.#queue(route).commits.add(jobs.count)
     this.wake(route, jobs.count, jobs)

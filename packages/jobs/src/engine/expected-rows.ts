@@ -48,7 +48,7 @@ export function expectRow(
       if (claim !== null) claimer.stored(row, claim, true)
       else if (!offer?.end(row) && (!isCounted || claimer.shortClaims !== shortClaims)) {
         const placed = (isUncommitted = false): void =>
-          poller.placed({ application, route }, dueMs, priority, isUncommitted)
+          poller.placed({ application, route, position }, dueMs, priority, isUncommitted)
         if (transaction === undefined) placed()
         else if (!afterTransaction(transaction, () => state.isClosed || placed())) placed(true)
       }

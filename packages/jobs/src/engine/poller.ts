@@ -34,6 +34,7 @@ export class Poller {
   readonly #dependencies: PollerDependencies
   readonly #claimers = new Map<string, Claimer>()
   #timer: TimerHandle | null = null
+  #secondLook: TimerHandle | null = null
   /** On the monotonic clock. */
   #nextPollMs = Number.POSITIVE_INFINITY
   #isPolling = false
@@ -77,7 +78,7 @@ export class Poller {
 
   /** Call when a job has been written to a queue. */
   placed(
-    { application, route }: QueueName,
+    { application, route, position }: QueueName & { readonly position?: number },
     dueMs: number,
     priority = 0,
     isUncommitted = false,
@@ -86,7 +87,7 @@ export class Poller {
     if (dueMs > 0) return this.pollWithin(Math.max(dueDelayMinMs, dueMs - nowMs()))
     const claimer = this.claimer(application)
     const jobs = { count: 1, priority, isUncommitted }
-    claimer.added(route, jobs)
+    claimer.added(route, jobs, position)
     if (lease.isShared) claimer.notify(route, jobs)
     this.pollWithin()
   }
@@ -147,6 +148,7 @@ export class Poller {
 
   close(): void {
     this.#resetTimer()
+    this.#secondLook?.cancel()
     for (const claimer of this.#claimers.values()) claimer.close()
   }
 
@@ -182,6 +184,7 @@ export class Poller {
   /** A queue that stays ready needs no further wake-up, because it soon ends the rest of every node. */
   #wakeWorkers(ready: readonly (QueueName & { readonly priority: number })[]): void {
     const earlier = this.#sightings
+    const claiming: string[] = []
     this.#sightings = new Map()
     for (const head of ready) {
       const sightings = (earlier.get(nameOf(head)) ?? 0) + 1
@@ -189,11 +192,24 @@ export class Poller {
       const claimer = this.claimer(head.application)
       const jobs = { priority: head.priority, isUncommitted: false }
       if (sightings === 1) {
-        if (!claimer.canRun(head.route)) claimer.notify(head.route, { ...jobs, count: 1 })
-        this.pollWithin(secondLookMs)
+        if (claimer.canRun(head.route)) claiming.push(nameOf(head))
+        else {
+          claimer.notify(head.route, { ...jobs, count: 1 })
+          this.pollWithin(secondLookMs)
+        }
       } else this.#stayAwake()
       if (sightings === 2) claimer.notify(head.route, { ...jobs, count: wokenForBacklog })
     }
+    if (claiming.length > 0) this.#lookAgainUnlessClaimed(claiming)
+  }
+
+  /** This node's own claim is a second look too, if it comes back short. */
+  #lookAgainUnlessClaimed(queues: readonly string[]): void {
+    this.#secondLook?.cancel()
+    this.#secondLook = this.#dependencies.scheduler.after(secondLookMs, () => {
+      if (this.hasWork) this.pollWithin(0)
+      else for (const name of queues) this.#sightings.delete(name)
+    })
   }
 
   #stayAwake(): void {

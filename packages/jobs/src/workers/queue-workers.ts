@@ -19,7 +19,7 @@ const fallbacksMax = 8
  */
 const burst = { jobs: 32, pauseMs: 20 }
 /** A node with a free slot has this long to begin its own claim for a single job, before it wakes another. A CPU limit can stall it. */
-const ownClaimMs = 20
+const ownClaimMs = 50
 
 export interface QueueWorkersDependencies
   extends Pick<Host, 'self' | 'directory' | 'scheduler' | 'random' | 'channel'> {
