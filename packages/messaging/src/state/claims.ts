@@ -186,7 +186,6 @@ export class Claims {
     for (const peer of this.#deps.peers.others()) {
       const [node, boot] = peer
       if (this.#records.get(node)?.boot === boot) continue
-      this.hasUncheckedPeers = true
       if (!this.#checking.has(node)) void this.#check(peer)
     }
   }
@@ -258,6 +257,8 @@ export class Claims {
     } catch {
       // The next call of `checkNewPeers` asks again.
     }
+    this.hasUncheckedPeers ||=
+      this.#records.get(peer[0])?.boot !== this.#deps.peers.processOf(peer[0])[1]
     this.#checking.delete(peer[0])
   }
 

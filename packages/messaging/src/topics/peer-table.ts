@@ -2,7 +2,7 @@ import { type NodeId, NodosumError, type TimerHandle } from '@nodosum/kernel'
 import type { TableSizes } from '@nodosum/kernel/internal'
 import type { Environment } from '../environment/environment.ts'
 import { Peer } from './peer.ts'
-import type { CutOff, Departure } from './topic-wire.ts'
+import type { CutOff, Departure, Status } from './topic-wire.ts'
 
 /** Maximum number of processes that are remembered although membership does not list them. */
 const unlistedMax = 1_024
@@ -19,6 +19,9 @@ const unlistedCutOffMs = 180_000
 
 /** How long the record of a process that has certainly ended is kept, to recognize late reports of it. */
 const endedKeptMs = 300_000
+
+/** How long a departure that others relay is still passed on. Later, the subscriber may have forgotten that it knew. */
+const relayMs = 60_000
 
 /** How often the processes that are cut off are reviewed. */
 const reviewMs = 1_000
@@ -39,6 +42,12 @@ export interface PeerEvents {
 
 type Lost = ReturnType<NonNullable<Environment['directory']['lost']>>[number]
 
+interface Recorded {
+  readonly revision: number
+  readonly recordedMs: number
+  readonly departure: Departure
+}
+
 type PeerTableDependencies = Pick<Environment, 'directory' | 'scheduler' | 'self'>
 
 /**
@@ -48,7 +57,7 @@ type PeerTableDependencies = Pick<Environment, 'directory' | 'scheduler' | 'self
 export class PeerTable {
   /** Increases with each change that subscribing peers must learn of. */
   revision = 0
-  #departures: readonly { readonly revision: number; readonly departure: Departure }[] = []
+  #departures: readonly Recorded[] = []
   #isFirstRefresh = true
   readonly #peers = new Map<string, Peer>()
   readonly #deps: PeerTableDependencies
@@ -84,10 +93,22 @@ export class PeerTable {
     return peer
   }
 
-  departuresAfter(confirmed: number): Departure[] {
-    return this.#departures
-      .filter(({ revision }) => revision > confirmed)
-      .map(({ departure }) => departure)
+  departuresFor({ confirmedRevision, relayedRevision }: Peer): Departure[] {
+    const nowMs = this.#deps.scheduler.nowMs()
+    const isOwed = ({ revision, recordedMs }: Recorded): boolean =>
+      revision > confirmedRevision && (revision > relayedRevision || nowMs - recordedMs < relayMs)
+    return this.#departures.filter(isOwed).map(({ departure }) => departure)
+  }
+
+  /** Whether this node reports each process that the status reports, or will once it learns that the process is lost. */
+  knowsAll({ departed, cutOff, witnessed }: Status): boolean {
+    const isFollowed = ([nodeId, bootId]: Departure | CutOff): boolean => {
+      const peer = this.find(nodeId, bootId)
+      if (!peer?.wasListed) return false
+      return peer.reportedMs !== null || (peer.version >= 0 && peer.isPublisher)
+    }
+    if (![...departed, ...cutOff].every(isFollowed)) return false
+    return !witnessed.some((id) => this.all.some((peer) => peer.bootId === id && !peer.isPublisher))
   }
 
   /** Returns the processes that were cut off most recently. */
@@ -281,9 +302,12 @@ export class PeerTable {
     if (this.#isFirstRefresh || atMs === null) return
     const departure = [nodeId, bootId, atMs] as const
     this.revision += 1
-    this.#departures = [...this.#departures, { revision: this.revision, departure }].slice(
-      -reportedMax,
-    )
+    const recorded = {
+      revision: this.revision,
+      recordedMs: this.#deps.scheduler.nowMs(),
+      departure,
+    }
+    this.#departures = [...this.#departures, recorded].slice(-reportedMax)
   }
 
   /** The process has most likely exited, so what it may have published until now is reported at once. */

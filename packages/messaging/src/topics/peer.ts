@@ -27,6 +27,10 @@ export class Peer {
   confirmedVersion = -1
   /** The latest `PeerTable.revision` that it has confirmed. */
   confirmedRevision = 0
+  /** The latest revision that this node has left to others to tell it. */
+  relayedRevision = 0
+  /** The latest revision that was news to it, or that it could not be told. It does not relay that one. */
+  lackedRevision = 0
   /** Whether a `subscribe` has stopped waiting for its confirmation. */
   isLate = false
   /** Whether it has confirmed this node's sign-off. */

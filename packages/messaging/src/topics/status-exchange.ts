@@ -2,6 +2,7 @@ import { type NodeId, NodosumError } from '@nodosum/kernel'
 import { backoffMs } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node/internal'
 import type { MessageContext } from '../contracts/handler-context.ts'
+import { DepartureRelay } from './departure-relay.ts'
 import type { TopicDependencies } from './dependencies.ts'
 import { Peer } from './peer.ts'
 import type { PeerTable } from './peer-table.ts'
@@ -46,6 +47,7 @@ export class StatusExchange {
   readonly #peers: PeerTable
   readonly #topics: TopicTable
   readonly #events: ExchangeEvents
+  readonly #relay: DepartureRelay
   readonly #waiters = new Set<() => void>()
   #isPublisher = false
   /** The first version that says that this node publishes, once `patienceMs` has passed since. */
@@ -69,6 +71,7 @@ export class StatusExchange {
     this.#peers = peers
     this.#topics = topics
     this.#events = events
+    this.#relay = new DepartureRelay(bootId)
     this.self = new Peer(self, bootId, scheduler.nowMs())
     this.self.version = 0
   }
@@ -146,14 +149,17 @@ export class StatusExchange {
       )
       return { ...reply, departed: [], cutOff: [], denied }
     }
+    const knewAll = isStatus(status) && this.#peers.knowsAll(status)
     const peer = this.#accept(status, from as NodeId, identity)
     this.sync()
-    return this.#statusFor(peer)
+    return { ...this.#statusFor(peer), knewAll }
   }
 
   /** Starts an exchange with each peer that needs one. */
   sync(): void {
-    for (const peer of this.#events.isClosed() ? [] : this.#peers.all) {
+    const peers = this.#events.isClosed() ? [] : this.#peers.all
+    this.#relay.update(peers)
+    for (const peer of peers) {
       if (!peer.isSyncing && this.#isDue(peer)) void inRootContext(() => this.#syncWith(peer))
     }
     this.#events.peersChanged()
@@ -181,7 +187,7 @@ export class StatusExchange {
     if (!peer.isActive || this.#deps.links.problem(this.self.nodeId) !== null) return false
     if (this.#isClient) return peer.confirmedVersion < this.self.version
     if (!peer.hasConfirmedEnd && this.#events.hasEnded(peer)) return true
-    if (peer.topics.size > 0 && peer.confirmedRevision < this.#peers.revision) return true
+    if (this.#relay.owes(peer, this.#peers.revision)) return true
     if (this.#isPublisher && peer.version < 0) return true
     return this.self.version > 0 && peer.confirmedVersion < this.self.version
   }
@@ -195,6 +201,7 @@ export class StatusExchange {
       this.#events.peersChanged()
       this.#wake()
       if (isDone) continue
+      if (this.#relay.told(peer, this.#peers.revision, false)) this.sync()
       await this.#deps.environment.waits
         .pause(backoffMs(firstRetryMs, retryMaxMs, retries++), undefined)
         .catch(() => undefined)
@@ -212,12 +219,15 @@ export class StatusExchange {
     const { returns } = peer
     const reply = await channel.application.request(peer.nodeId, status, { attemptsMax: 1 })
     if (!isStatus(reply) || reply.bootId !== peer.bootId) return false
+    const wasSubscriber = peer.topics.size > 0
     this.#accept(reply, peer.nodeId, session.uri)
     // A reply that a partition has delayed says nothing about the time since.
     if (peer.returns === returns) peer.confirmedVersion = status.version
+    const isNews = this.#relay.told(peer, revision, reply.knewAll === true)
     peer.confirmedRevision = revision
     peer.hasConfirmedEnd = status.hasEnded
     if (status.version === this.self.version) peer.isLate = false
+    if (isNews || peer.topics.size > 0 !== wasSubscriber) this.sync()
     return true
   }
 
@@ -231,7 +241,7 @@ export class StatusExchange {
       if (typeof atMs === 'number') skipped.push([id, atMs])
     }
     const nowMs = this.#deps.environment.scheduler.nowMs()
-    const departed = this.#peers.departuresAfter(peer.confirmedRevision)
+    const departed = this.#peers.departuresFor(peer)
     const others =
       nowMs - peer.firstSeenMs < joinMs ? this.#active((other) => other.nodeId !== peer.nodeId) : []
     const present = others.slice(0, topicsMax).map((other) => other.bootId)

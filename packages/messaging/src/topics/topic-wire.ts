@@ -87,6 +87,8 @@ export interface Status {
   readonly witnessed: readonly string[]
   /** The sender understands the frames that route by key. */
   readonly takesFilters?: boolean
+  /** In a reply: the sender knew of the request's lost processes at first hand, and relays them itself. */
+  readonly knewAll?: boolean
   /** The sender only asks for the receiver's topics, and is not to be followed. */
   readonly isClient?: boolean
   /** In a reply to a client: those of `topics` on which the sender's access rules deny the client's messages. */

@@ -2,10 +2,12 @@ import { parseNodeId } from '@nodosum/kernel'
 import { simulatedScheduler } from '@nodosum/testkit'
 import { describe, expect, it } from 'vitest'
 import type { Directory } from '../../src/ports.ts'
+import { Peer } from '../../src/topics/peer.ts'
 import { PeerTable } from '../../src/topics/peer-table.ts'
 import type { Lost } from '../state/fake-host.ts'
 
 const [self, a, x] = [parseNodeId('self'), parseNodeId('a'), parseNodeId('x')]
+const newcomer = () => new Peer(x, 'x1', 0)
 
 /** The table of a node whose only peer is the process `a1`. */
 function setup() {
@@ -81,8 +83,10 @@ describe('a member', () => {
     change(state, bootId)
     scheduler.runFor(60_000)
     expect(gaps).toEqual(['a1 failed at 0 s'])
-    expect(table.departuresAfter(0)).toEqual([['a', 'a1', 0]])
-    expect(table.departuresAfter(table.revision)).toEqual([])
+    expect(table.departuresFor(newcomer())).toEqual([['a', 'a1', 0]])
+    expect(
+      table.departuresFor(Object.assign(newcomer(), { confirmedRevision: table.revision })),
+    ).toEqual([])
   })
 
   it('that has signed off causes no gap', () => {
@@ -144,7 +148,7 @@ describe('a process that membership does not list', () => {
     expect([1, 2].map(() => table.addCutOff([x, 'x1', 0, false]))).toEqual([true, false])
     scheduler.runFor(600_000)
     expect(gaps).toEqual([15, 45, 105, 180].map((at) => `x1 failed at ${at} s`))
-    expect(table.departuresAfter(0)).toEqual([])
+    expect(table.departuresFor(newcomer())).toEqual([])
   })
 
   it('causes a gap if the table of nodes shows it behind a split', () => {
