@@ -90,6 +90,7 @@ export { errorFields } from './core/error-fields.ts'
 export { errorPattern } from './core/error-pattern.ts'
 export { escapeControls } from './core/escape-controls.ts'
 export { filesExhausted } from './core/files-exhausted.ts'
+export { firstContactDelayMs } from './core/first-contact.ts'
 export { hashText, mix } from './core/hash.ts'
 export {
   Histogram,

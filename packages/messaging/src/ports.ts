@@ -248,6 +248,8 @@ export interface Directory {
   isDisposable?(node: NodeId): boolean
   /** The boot id of a member's process, or undefined if unknown. */
   bootId?(node: NodeId): string | undefined
+  /** How long this node leaves its first contact with a member to that member. Default: 0. */
+  firstContactDelayMs?(node: NodeId): number
   /** The tags of a member, or undefined if unknown. */
   tags(node: NodeId): Readonly<Record<string, string>> | undefined
   /** The estimated round-trip time in milliseconds. 0 for this node, undefined until measured. */
@@ -260,6 +262,7 @@ export interface Directory {
 
 /** The member list and failure detector that messaging follows. A `MembershipService` satisfies it. */
 export interface Membership extends MemberSource {
+  readonly size: number
   /** All known members, with this node first. */
   members(): readonly MemberRecord[]
   /** Unresponsive members that are still expected to return. */

@@ -1,5 +1,11 @@
-import type { NodeId, Random, Scheduler, TimerHandle } from '@nodosum/kernel'
-import type { MemberSource } from '@nodosum/kernel/internal'
+import {
+  afterCoarse,
+  type NodeId,
+  type Random,
+  type Scheduler,
+  type TimerHandle,
+} from '@nodosum/kernel'
+import { firstContactDelayMs, type MemberSource } from '@nodosum/kernel/internal'
 import type { TopologyOptions } from './options.ts'
 
 interface FullMeshDependencies {
@@ -38,7 +44,8 @@ export class FullMesh {
     this.#membership = membership
     this.#direction = new DialDirection({
       self,
-      size: () => membership.size,
+      delayMs: (peer) =>
+        firstContactDelayMs(membership.get(self), membership.get(peer), membership.size),
       onWaited: (peer) => this.#ahead.add(peer),
       scheduler,
     })
@@ -152,32 +159,19 @@ export class ConnectAhead {
   }
 }
 
-/** Up to this many members, a new one can answer the dials of all others at once. */
-const smallClusterMax = 32
-
-/** Members that appear within this time of the first one were most likely there before this node. */
-const arrivalMs = 10_000
-
-/** How long a new member has to dial by itself. Its options may keep it from connecting ahead. */
-const newcomerMs = 30_000
-
 interface DialDirectionDependencies {
   readonly self: NodeId
-  readonly size: () => number
-  /** Called when this node no longer leaves the dial to a new member. */
+  /** See `firstContactDelayMs`. */
+  readonly delayMs: (peer: NodeId) => number | null
+  /** Called when this node no longer leaves the dial to a member. Its options may keep it from connecting ahead. */
   readonly onWaited: (peer: NodeId) => void
   readonly scheduler: Scheduler
 }
 
-/**
- * Decides which end of a pair connects ahead. That is the lower id, except that a new member of a large cluster dials
- * all others at its own pace. If they dialed it at once, their handshakes would time out while it is short of CPU time.
- */
+/** Decides which end of a pair connects ahead: the one that makes the first contact, or else the lower id. */
 export class DialDirection {
   readonly #deps: DialDirectionDependencies
-  readonly #earlier = new Set<NodeId>()
-  readonly #newcomers = new Map<NodeId, TimerHandle>()
-  #arrivedMs: number | null = null
+  readonly #awaited = new Map<NodeId, TimerHandle>()
   #isClosed = false
 
   constructor(deps: DialDirectionDependencies) {
@@ -185,35 +179,31 @@ export class DialDirection {
   }
 
   dials(peer: NodeId): boolean {
-    const { self, size } = this.#deps
-    if (size() <= smallClusterMax) return self < peer
-    return this.#earlier.has(peer) || (self < peer && !this.#newcomers.has(peer))
+    const { self, delayMs } = this.#deps
+    return delayMs(peer) === null ? self < peer : !this.#awaited.has(peer)
   }
 
   /** Call this when a member has joined or restarted. */
   appeared(peer: NodeId): void {
-    const { self, size, onWaited, scheduler } = this.#deps
+    const { self, delayMs, onWaited, scheduler } = this.#deps
     if (peer === self || this.#isClosed) return
     this.forget(peer)
-    this.#arrivedMs ??= scheduler.nowMs()
-    if (scheduler.nowMs() - this.#arrivedMs < arrivalMs) this.#earlier.add(peer)
-    else if (size() > smallClusterMax && self < peer) {
-      const timer = scheduler.after(newcomerMs, () => {
-        this.#newcomers.delete(peer)
-        onWaited(peer)
-      })
-      this.#newcomers.set(peer, timer)
-    }
+    const waitMs = delayMs(peer)
+    if (!waitMs) return
+    const timer = afterCoarse(scheduler, waitMs, () => {
+      this.#awaited.delete(peer)
+      onWaited(peer)
+    })
+    this.#awaited.set(peer, timer)
   }
 
   forget(peer: NodeId): void {
-    this.#earlier.delete(peer)
-    this.#newcomers.get(peer)?.cancel()
-    this.#newcomers.delete(peer)
+    this.#awaited.get(peer)?.cancel()
+    this.#awaited.delete(peer)
   }
 
   close(): void {
     this.#isClosed = true
-    for (const peer of [...this.#newcomers.keys()]) this.forget(peer)
+    for (const peer of [...this.#awaited.keys()]) this.forget(peer)
   }
 }

@@ -13,6 +13,8 @@ export interface MemberRecord {
   readonly heldBack?: object
   readonly isGone?: true
   readonly hasDataDirectory?: true
+  /** When its process started, by its own clock. Absent if it does not say. */
+  readonly startedMs?: number
 }
 
 /** The events of membership that a layer follows. Observers are called in the order in which they were added. */

@@ -1,6 +1,6 @@
 import type { BootId, NodeId } from '@nodosum/kernel'
 import { hashText, mix } from '@nodosum/kernel/internal'
-import { declaredProcess, declaresDisk } from '../wire/features.ts'
+import { declaredFacts, declaresDisk } from '../wire/features.ts'
 import { inlineMetadataBytesMax } from '../wire/limits.ts'
 import type { Coordinate } from '../wire/packet.ts'
 import type { ProtocolRange } from '../wire/packet-versions.ts'
@@ -126,7 +126,6 @@ export class Entry {
 
   get member(): Member {
     if (this.#member !== null) return this.#member
-    const location = declaredProcess(this.extension)
     const hasFailed = this.shownState === 'failed'
     this.#member = {
       nodeId: this.nodeId,
@@ -137,7 +136,7 @@ export class Entry {
       tags: this.metadata.tags,
       applications: this.metadata.applications,
       ...(this.heldBack !== null && !isDown(this.state) && { heldBack: this.heldBack }),
-      ...(location !== undefined && { process: location }),
+      ...declaredFacts(this.extension),
       ...(hasFailed && this.departure?.gone != null && { isGone: true }),
       ...(hasFailed && this.hasDisk && { hasDataDirectory: true }),
     }

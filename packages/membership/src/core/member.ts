@@ -32,6 +32,8 @@ export interface Member {
   readonly heldBack?: QuarantineStatus
   /** Its host name and process id, if it announces them. */
   readonly process?: { readonly host: string; readonly pid: number }
+  /** When its process started, by its own clock, in milliseconds since the Unix epoch. Absent if it does not say. */
+  readonly startedMs?: number
   /** Set on a failed member whose process has ended for good. */
   readonly isGone?: true
   /** Set on a failed member with a data directory. It stays missing when it is gone, because of its jobs. */

@@ -63,6 +63,7 @@ export class MembershipService {
     this.#core = new MembershipCore({
       ...settings,
       nowMs: scheduler.nowMs(),
+      startedMs: scheduler.wallMs(),
       hasDisk: settings.hasDisk ?? settings.snapshots !== undefined,
       handles: [
         'departure',

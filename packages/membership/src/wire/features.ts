@@ -1,6 +1,6 @@
 /**
  * A record's extension, which nodes pass on unchanged. Its first byte holds flags that are independent of
- * the packet version. The process id and the host name may follow.
+ * the packet version. The process id and the host name may follow, and then the time of the start.
  */
 import { ByteWriter } from '@nodosum/kernel'
 import { ByteReader } from '@nodosum/kernel/internal'
@@ -21,15 +21,18 @@ export interface ProcessLocation {
 export interface ProcessFacts {
   readonly hasDisk?: boolean | undefined
   readonly process?: ProcessLocation | undefined
+  /** Milliseconds since the Unix epoch. */
+  readonly startedMs?: number | undefined
 }
 
-export function encodeExtension({ hasDisk, process: place }: ProcessFacts): Uint8Array {
+export function encodeExtension({ hasDisk, process: place, startedMs }: ProcessFacts): Uint8Array {
   const writer = new ByteWriter()
   writer.u8(hasDisk ? diskBit : 0)
   if (place !== undefined) {
     writer.varint(place.pid)
     writer.text(printable(place.host).slice(0, hostLengthMax))
   }
+  if (startedMs !== undefined) writer.varint(Math.max(0, Math.floor(startedMs)))
   return writer.finish()
 }
 
@@ -38,12 +41,17 @@ export function declaresDisk([flags = 0]: Uint8Array): boolean {
   return (flags & diskBit) !== 0
 }
 
-export function declaredProcess(extension: Uint8Array): ProcessLocation | undefined {
-  if (extension.length < 2) return undefined
+export function declaredFacts(extension: Uint8Array): {
+  readonly process?: ProcessLocation
+  readonly startedMs?: number
+} {
+  if (extension.length < 2) return {}
   const reader = new ByteReader(extension, 1, extension.length)
-  const pid = reader.varint()
-  const host = printable(reader.text(hostLengthMax))
-  return reader.failed ? undefined : { host, pid }
+  const first = reader.varint()
+  if (reader.remaining === 0) return reader.failed ? {} : { startedMs: first }
+  const process = { host: printable(reader.text(hostLengthMax)), pid: first }
+  const start = reader.remaining > 0 && { startedMs: reader.varint() }
+  return reader.failed ? {} : { process, ...start }
 }
 
 /** The name ends up in terminals and logs. */

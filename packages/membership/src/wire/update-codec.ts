@@ -11,7 +11,7 @@
  *      2 metadata     u32 boot, varint from, varint to, entries
  *      3 event        u32 boot, varint sequence, text name, varint length, payload
  *      4 need         varint: 0 the record, else 1 + the metadata version that is known
- *     extension  u8 (4: has a disk), optionally varint pid, text host
+ *     extension  u8 (4: has a disk), optionally varint pid and text host, optionally varint start time
  *     entries    varint count, each u8 (1: application, 0x80: removed), varint version after the one
  *                before, text key, text value of a tag
  */

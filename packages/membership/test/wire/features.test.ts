@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest'
-import { declaredProcess, declaresDisk, encodeExtension } from '../../src/wire/features.ts'
+import { declaredFacts, declaresDisk, encodeExtension } from '../../src/wire/features.ts'
+
+const declaredProcess = (extension: Uint8Array) => declaredFacts(extension).process
 
 it('encodes the disk and the process', () => {
   const extension = encodeExtension({ hasDisk: true, process: { host: 'web', pid: 7 } })
@@ -23,3 +25,12 @@ it.each([[[]], [[1]], [[1, 7, 9, 119]]])('reads nothing from the extension %j', 
 it('keeps control characters out of a host name', () => {
   expect(declaredProcess(Uint8Array.of(1, 7, 2, 27, 99))?.host).toBe('_c')
 })
+
+it.each([{ startedMs: 1_800_000_000_000 }, { process: { host: 'web', pid: 7 }, startedMs: 5 }])(
+  'encodes the start after what the last release reads: %j',
+  (facts) => {
+    const [extension, without] = [facts, { ...facts, startedMs: undefined }].map(encodeExtension)
+    expect(declaredFacts(extension as Uint8Array)).toEqual(facts)
+    expect(extension?.subarray(0, without?.length)).toEqual(without)
+  },
+)

@@ -1,5 +1,10 @@
 import type { ApplicationId, NodeId, NodosumError } from '@nodosum/kernel'
-import { cohortTag, type MemberRecord, reservedPrefix } from '@nodosum/kernel/internal'
+import {
+  cohortTag,
+  firstContactDelayMs,
+  type MemberRecord,
+  reservedPrefix,
+} from '@nodosum/kernel/internal'
 import type { Directory, Membership } from '../ports.ts'
 import { stateChannelPrefix } from './state-port.ts'
 
@@ -160,6 +165,13 @@ export class ClusterDirectory implements Directory {
       this.#membership.members().map(({ nodeId, bootId }) => [nodeId, bootId]),
     )
     return this.#bootIds.get(node)
+  }
+
+  firstContactDelayMs(node: NodeId): number {
+    const membership = this.#membership
+    return (
+      firstContactDelayMs(membership.get(this.self), membership.get(node), membership.size) ?? 0
+    )
   }
 
   absences(application: ApplicationId): readonly NodosumError[] {

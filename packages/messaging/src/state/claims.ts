@@ -28,6 +28,9 @@ const deferMs = 500
 const retryMinMs = 10
 const retryMaxMs = 500
 const quietMaxMs = 1_000
+/** Among more owners than this, a first claim asks a peer with another member list again after these pauses. */
+const patientAbove = 8
+const gossipPausesMs = [100, 200, 400]
 /** A pull of this many pages is finished even if the members change. */
 const shortPullPages = 2
 
@@ -51,6 +54,9 @@ interface PeerRecord {
   readonly boot: string
   /** The stamp of the peer's last claim that this node has accounted for. */
   seen: number
+  /** Whether each of the two has accounted for the other's claims. */
+  hasMet: boolean
+  readonly sinceMs: number
   /**
    * Whether the peer has no key for which it ranks this node above itself. It gets none either for as long as this node
    * is in its view, and this node learns of an end of that: by a pull, or by an accusation that it must refute.
@@ -178,15 +184,18 @@ export class Claims {
 
   /**
    * Asks each new peer whether it has completed a claim without this node. Processes that started on different
-   * sides of a partition gain no keys when they meet, so neither would start a claim and find out.
+   * sides of a partition gain no keys when they meet, so neither would start a claim and find out. One question tells both.
    */
   checkNewPeers(): void {
     this.hasUncheckedPeers = false
     if (!this.#hasPulled || this.#isClosed) return
+    const { directory, scheduler } = this.#deps.host.environment
     for (const peer of this.#deps.peers.others()) {
-      const [node, boot] = peer
-      if (this.#records.get(node)?.boot === boot) continue
-      if (!this.#checking.has(node)) void this.#check(peer)
+      const { hasMet, sinceMs } = this.#recordOf(peer)
+      if (hasMet || this.#checking.has(peer[0])) continue
+      if (scheduler.nowMs() - sinceMs >= (directory.firstContactDelayMs?.(peer[0]) ?? 0))
+        void this.#check(peer)
+      else this.hasUncheckedPeers = true
     }
   }
 
@@ -250,15 +259,16 @@ export class Claims {
     const query = this.#prepareOf({ stamp: 0 }, peer)
     this.#checking.add(peer[0])
     try {
-      const { boot, completed } = parsePermission(
+      const { answer, boot, completed } = parsePermission(
         await peers.request(peer, query, prepareTimeoutMs),
       )
-      if (boot === peer[1] && peers.isKnown(peer)) this.#account(peer, completed)
+      if (boot === peer[1] && peers.isKnown(peer))
+        this.#account(peer, completed, answer !== 'unknown')
     } catch {
       // The next call of `checkNewPeers` asks again.
     }
-    this.hasUncheckedPeers ||=
-      this.#records.get(peer[0])?.boot !== this.#deps.peers.processOf(peer[0])[1]
+    const record = this.#records.get(peer[0])
+    this.hasUncheckedPeers ||= record?.hasMet !== true
     this.#checking.delete(peer[0])
   }
 
@@ -410,22 +420,30 @@ export class Claims {
   }
 
   async #prepare(claim: Claim, peer: Peer): Promise<void> {
-    const { peers } = this.#deps
+    const { peers, host } = this.#deps
     const [node, boot] = peer
+    // Gossip reaches some peer late in most starts, and starting over would ask all the others again.
+    const pausesMs =
+      this.#hasPulled || peers.holders.length <= patientAbove ? [] : [...gossipPausesMs]
     while (this.#claim === claim) {
       const request = { ...this.#prepareOf(claim, peer), view: claim.view }
       const reply = parsePermission(await peers.request(peer, request, prepareTimeoutMs))
       if (reply.answer === 'wait') continue
-      if (reply.answer !== 'granted' || reply.boot !== boot) throw viewsDiffer(node)
-      if (reply.isShared) claim.isShared = true
-      this.#account(peer, reply.completed)
-      // Two nodes that join at once learn of each other here.
-      for (const other of reply.peers as readonly Peer[]) {
-        const isAccounted = peers.holders.includes(other[0]) || peers.isAbsent(other[0])
-        if (!peers.isKnown(other) || !isAccounted) throw viewsDiffer(node)
+      if (reply.answer === 'granted' && reply.boot === boot) {
+        if (reply.isShared) claim.isShared = true
+        this.#account(peer, reply.completed)
+        // Two nodes that join at once learn of each other here.
+        if ((reply.peers as readonly Peer[]).every((other) => this.#knowsOf(other))) return
       }
-      return
+      const pauseMs = pausesMs.shift()
+      if (pauseMs === undefined || this.#isClosed) throw viewsDiffer(node)
+      await sleep(host.environment.scheduler, pauseMs)
     }
+  }
+
+  #knowsOf(peer: Peer): boolean {
+    const { peers } = this.#deps
+    return peers.isKnown(peer) && (peers.holders.includes(peer[0]) || peers.isAbsent(peer[0]))
   }
 
   async #pull(claim: Claim, peer: Peer, progress: ClaimProgress): Promise<void> {
@@ -524,8 +542,9 @@ export class Claims {
   }
 
   /** Resets this node if the peer has completed a claim without it, as happens in a partition. */
-  #account(peer: Peer, completed: number): void {
+  #account(peer: Peer, completed: number, isMutual = true): void {
     const record = this.#recordOf(peer)
+    record.hasMet ||= isMutual
     if (completed <= record.seen) return
     record.seen = completed
     this.reset()
@@ -534,7 +553,16 @@ export class Claims {
   #recordOf([node, boot]: Peer): PeerRecord {
     let record = this.#records.get(node)
     if (record?.boot !== boot) {
-      record = { boot, seen: 0, isClear: false, completed: null, pull: null }
+      const sinceMs = this.#deps.host.environment.scheduler.nowMs()
+      record = {
+        boot,
+        seen: 0,
+        hasMet: false,
+        sinceMs,
+        isClear: false,
+        completed: null,
+        pull: null,
+      }
       this.#records.set(node, record)
     }
     return record

@@ -368,7 +368,7 @@ export class NodeState implements OpenState {
     if (this.#claims.hasUncheckedPeers) this.#claims.checkNewPeers()
     if (this.#isEmptying) this.#table.retireAll()
     const isSwept = this.#table.sweep(sweepMax) < sweepMax
-    const hasWork = this.#calls.waiting > 0 || this.#claims.hasUncheckedPeers || this.#isEmptying
+    const hasWork = this.#calls.waiting > 0 || this.#isEmptying
     const delayMs = Math.min(isSwept && !hasWork ? tickMs : busyTickMs, pauseMs / 3)
     this.#timer?.cancel()
     this.#timer = afterCoarse(environment.scheduler, delayMs, () => this.#tick())

@@ -25,6 +25,8 @@ export class Peer {
   returns = 0
   /** The latest version of this node's topics that it has confirmed since it last returned. */
   confirmedVersion = -1
+  /** The version in this node's latest reply to it. It repeats its request until a reply arrives. */
+  answeredVersion = -1
   /** The latest `PeerTable.revision` that it has confirmed. */
   confirmedRevision = 0
   /** The latest revision that this node has left to others to tell it. */

@@ -50,6 +50,10 @@ export class StatusExchange {
   readonly #relay: DepartureRelay
   readonly #waiters = new Set<() => void>()
   #isPublisher = false
+  /** When `self.version` last changed. */
+  #changedMs = 0
+  /** Pending while this node leaves a first contact to a peer. */
+  #recheck: Promise<void> | null = null
   /** The first version that says that this node publishes, once `patienceMs` has passed since. */
   #overdueVersion = Number.POSITIVE_INFINITY
   /** False if its calls must not wait that long. The node then counts as a publisher from the start. */
@@ -151,8 +155,13 @@ export class StatusExchange {
     }
     const knewAll = isStatus(status) && this.#peers.knowsAll(status)
     const peer = this.#accept(status, from as NodeId, identity)
+    const isFirst = peer.answeredVersion < 0 && peer.confirmedVersion < 0
+    peer.answeredVersion = this.self.version
     this.sync()
-    return { ...this.#statusFor(peer), knewAll }
+    const reply = { ...this.#statusFor(peer), knewAll }
+    // No request of this node may follow, and confirm the departures in this reply.
+    if (isFirst) peer.relayedRevision = this.#peers.revision
+    return reply
   }
 
   /** Starts an exchange with each peer that needs one. */
@@ -178,6 +187,7 @@ export class StatusExchange {
 
   #changed(): number {
     this.self.version += 1
+    this.#changedMs = this.#deps.environment.scheduler.nowMs()
     this.#events.topicsChanged(this.self)
     this.sync()
     return this.self.version
@@ -188,8 +198,28 @@ export class StatusExchange {
     if (this.#isClient) return peer.confirmedVersion < this.self.version
     if (!peer.hasConfirmedEnd && this.#events.hasEnded(peer)) return true
     if (this.#relay.owes(peer, this.#peers.revision)) return true
-    if (this.#isPublisher && peer.version < 0) return true
-    return this.self.version > 0 && peer.confirmedVersion < this.self.version
+    const needsTopics = this.#isPublisher && peer.version < 0
+    const { version } = this.self
+    return (
+      (needsTopics || (version > 0 && peer.confirmedVersion < version)) && !this.#leavesTo(peer)
+    )
+  }
+
+  /** Whether the peer's own request has done the work of this node's, or is expected to. No call may wait for that. */
+  #leavesTo(peer: Peer): boolean {
+    if (this.#waiters.size > 0 || peer.isLate || peer.returns > 0) return false
+    if (peer.version >= 0) return peer.answeredVersion === this.self.version
+    const { directory, scheduler, waits } = this.#deps.environment
+    const dueMs = peer.firstSeenMs + (directory.firstContactDelayMs?.(peer.nodeId) ?? 0)
+    if (peer.firstSeenMs <= this.#changedMs || scheduler.nowMs() >= dueMs) return false
+    this.#recheck ??= waits
+      .pause(dueMs - scheduler.nowMs(), undefined)
+      .then(() => {
+        this.#recheck = null
+        this.sync()
+      })
+      .catch(() => undefined)
+    return true
   }
 
   async #syncWith(peer: Peer): Promise<void> {

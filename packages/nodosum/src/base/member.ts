@@ -48,7 +48,7 @@ const shown = new WeakMap<KnownMember, Member>()
 export function shownMember(member: KnownMember, clock: Clock): Member {
   let known = shown.get(member)
   if (known === undefined) {
-    const { heldBack, ...rest } = member
+    const { heldBack, startedMs: _, ...rest } = member
     const given = Object.entries(member.tags).filter(([name]) => !name.startsWith(reservedPrefix))
     const cohort = member.tags[cohortTag]
     known = {
