@@ -15,8 +15,11 @@ const restingPace: TurnPace = { stepMs: 400, periodMsMax: 4_000 }
 const servedMs = 50
 /** The polls before a node rests: after its start, until the members know of it, and after the last sign of a backlog. */
 const pollsBeforeRest = { start: 20, backlog: 2 }
-/** A job that a poll finds is usually being claimed by its sender. A queue that is still ready this much later has a backlog. */
-const secondLookMs = 25
+/**
+ * A job that a poll finds is usually being claimed by its sender. A queue that is still ready this much later has a backlog.
+ * The delay follows the poll's own duration, or on a starved machine each late claim would wake all nodes.
+ */
+const secondLook = { minMs: 25, perPollMs: 4, maxMs: 500 }
 /** A poll does not count the jobs. Each woken worker that was resting polls, and wakes as many if jobs are left. */
 const wokenForBacklog = 4
 
@@ -162,6 +165,7 @@ export class Poller {
     const { store, state, scheduler, nowMs } = this.#dependencies
     const endings = [...this.#claimers.values()].map((claimer) => claimer.beginPoll())
     const setPauses = this.#dependencies.pauses?.beginRead()
+    const startMs = scheduler.nowMs()
     const { ready, nextDueMs, nextTickMs, pauses, clockMs } = await store.queues.poll(nowMs())
     this.#clockOffsetMs = clockMs === undefined ? null : clockMs - scheduler.nowMs()
     this.#pollsBeforeRest = Math.max(0, this.#pollsBeforeRest - 1)
@@ -172,7 +176,7 @@ export class Poller {
     state.jobs.polled()
     for (const end of endings) end()
     for (const head of ready) this.claimer(head.application).wake(head.route, undefined, head)
-    if (clockMs !== undefined) this.#wakeWorkers(ready)
+    if (clockMs !== undefined) this.#wakeWorkers(ready, scheduler.nowMs() - startMs)
     this.#hasRested = this.turns !== null
     for (const [application, claimer] of this.#claimers) {
       if (claimer.prune()) this.#claimers.delete(application)
@@ -182,7 +186,12 @@ export class Poller {
   }
 
   /** A queue that stays ready needs no further wake-up, because it soon ends the rest of every node. */
-  #wakeWorkers(ready: readonly (QueueName & { readonly priority: number })[]): void {
+  #wakeWorkers(
+    ready: readonly (QueueName & { readonly priority: number })[],
+    pollMs: number,
+  ): void {
+    const { minMs, perPollMs, maxMs } = secondLook
+    const secondLookMs = Math.min(Math.max(minMs, perPollMs * pollMs), maxMs)
     const earlier = this.#sightings
     const claiming: string[] = []
     this.#sightings = new Map()
@@ -200,11 +209,11 @@ export class Poller {
       } else this.#stayAwake()
       if (sightings === 2) claimer.notify(head.route, { ...jobs, count: wokenForBacklog })
     }
-    if (claiming.length > 0) this.#lookAgainUnlessClaimed(claiming)
+    if (claiming.length > 0) this.#lookAgainUnlessClaimed(claiming, secondLookMs)
   }
 
   /** This node's own claim is a second look too, if it comes back short. */
-  #lookAgainUnlessClaimed(queues: readonly string[]): void {
+  #lookAgainUnlessClaimed(queues: readonly string[], secondLookMs: number): void {
     this.#secondLook?.cancel()
     this.#secondLook = this.#dependencies.scheduler.after(secondLookMs, () => {
       if (this.hasWork) this.pollWithin(0)

@@ -1,4 +1,5 @@
 import type { ApplicationId, NodeId, QueueName, TimerHandle } from '@nodosum/kernel'
+import { afterListening } from '@nodosum/kernel/internal'
 import type { Pauses } from '../engine/pauses.ts'
 import type { NewJobs, Route, Slot } from '../engine/workers.ts'
 import { type Host, sendWake } from './job-channel.ts'
@@ -18,7 +19,7 @@ const fallbacksMax = 8
  * then need fewer statements per job (benchmark `postgres-jobs`).
  */
 const burst = { jobs: 32, pauseMs: 20 }
-/** A node with a free slot has this long to begin its own claim for a single job, before it wakes another. A CPU limit can stall it. */
+/** A node with a free slot has this long to begin its own claim for a single job, before it wakes another. A stall of its own counts less. */
 const ownClaimMs = 50
 
 export interface QueueWorkersDependencies
@@ -168,7 +169,7 @@ export class QueueWorkers implements Route, CreditUser {
     const { count, priority, isUncommitted } = this.#news
     this.mode()
     if (mayWait && count === 1 && this.#all.includes(self) && hasFreeSlot(this.#name.application)) {
-      this.#waking = scheduler.after(ownClaimMs, () => this.#wakePeers(false))
+      this.#waking = afterListening(scheduler, ownClaimMs, () => this.#wakePeers(false))
       return
     }
     this.cancelWakeUp()

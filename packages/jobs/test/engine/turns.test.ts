@@ -81,9 +81,9 @@ it.each(['a', 'b', 'c', 'd'])('polls within a second while %s is frozen', async 
   expect((await watch(10_000)).gapMs).toBe(800)
 })
 
-it('lets each of many nodes poll every two seconds', async () => {
+it('lets each of many nodes poll every four seconds', async () => {
   const { watch } = await resting([...'abcdefghij'])
-  expect(await watch(10_000, ['c'])).toEqual({ count: 5, gapMs: 2_000 })
+  expect(await watch(12_000, ['c'])).toEqual({ count: 3, gapMs: 4_000 })
 })
 
 it.each([[['a']], [['b', 'c']]])('polls twice a second if only %j take turns', async (takers) => {

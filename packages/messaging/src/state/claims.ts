@@ -18,7 +18,8 @@ import {
 import type { Peer, Peers } from './peers.ts'
 import type { StateHost } from './types.ts'
 
-const prepareTimeoutMs = 3_000
+/** One late answer makes a claim ask all peers again, so many peers get longer. */
+const prepareTimeout = { minMs: 3_000, perPeerMs: 150, maxMs: 10_000 }
 /** For members that have not announced the state, and most likely do not have it. */
 const probeTimeoutMs = 1_000
 /** Long, because the values in a reply that comes too late are lost. */
@@ -37,7 +38,9 @@ const shortPullPages = 2
 interface Claim {
   readonly stamp: number
   view: readonly NodeId[]
-  /** The peers that it has not asked, because they are clear. Set when it starts to pull. */
+  /** The peers that have confirmed with their grant that they are clear. */
+  readonly confirmed: Set<NodeId>
+  /** The peers that it does not pull from, because they are clear. Set when it starts to pull. */
   spared: readonly NodeId[]
   /** Set when a peer's claim with the same view runs alongside. */
   isShared: boolean
@@ -62,6 +65,8 @@ interface PeerRecord {
    * is in its view, and this node learns of an end of that: by a pull, or by an accusation that it must refute.
    */
   isClear: boolean
+  /** Whether this node is clear for the peer: it has said so, and has had the peer in its view ever since. */
+  isSelfClear: boolean
   /** What the peer is told instead of `#completed`, because the claims since then have spared it. */
   completed: number | null
   pull: {
@@ -173,6 +178,7 @@ export class Claims {
     const { peers } = this.#deps
     if (this.#held !== null) this.#hold(this.#held)
     for (const [node, record] of this.#records) {
+      record.isSelfClear &&= peers.candidates.includes(node)
       if (!peers.isKnown([node, record.boot])) this.#records.delete(node)
       else if (peers.isAbsent(node)) Object.assign(record, { pull: null, isClear: false })
     }
@@ -260,7 +266,7 @@ export class Claims {
     this.#checking.add(peer[0])
     try {
       const { answer, boot, completed } = parsePermission(
-        await peers.request(peer, query, prepareTimeoutMs),
+        await peers.request(peer, query, this.#prepareTimeoutMs),
       )
       if (boot === peer[1] && peers.isKnown(peer))
         this.#account(peer, completed, answer !== 'unknown')
@@ -318,6 +324,7 @@ export class Claims {
     const claim: Claim = {
       stamp: this.#clock,
       view: this.#deps.peers.candidates,
+      confirmed: new Set(),
       spared: [],
       isShared: false,
       pulling: null,
@@ -356,13 +363,19 @@ export class Claims {
     this.#deps.checkAbsence()
     if (!this.#isNeeded()) return
     if (claim.isShared && !isSameView(claim.view, peers.candidates)) return
-    const asked = this.#peersToAsk()
-    if (asked.some(([, boot]) => !granted.has(boot))) return
+    const toAsk = this.#peersToAsk()
+    if (toAsk.some(([, boot]) => !granted.has(boot))) return
+    const asked = toAsk.filter(
+      ([node]) => !claim.confirmed.has(node) || !peers.candidates.includes(node),
+    )
     if (!claim.isOutdated) this.#checkWitnesses(granted)
     const progress = new ClaimProgress(asked.map(([node]) => node))
     claim.view = peers.candidates
-    claim.spared = peers.others().flatMap((peer) => (this.#maySpare(peer) ? peer[0] : []))
+    claim.spared = peers.holders.filter((node) => !asked.some(([one]) => one === node))
+    for (const node of claim.spared)
+      if (claim.confirmed.has(node)) this.#recordOf(peers.processOf(node)).isClear = true
     claim.pulling = progress
+    for (const [node, record] of this.#records) record.isSelfClear &&= claim.view.includes(node)
     this.#hasPulled = true
     // Wait for all, because no page may be in flight when the next claim starts.
     const pulls = await Promise.allSettled(asked.map((peer) => this.#pull(claim, peer, progress)))
@@ -427,10 +440,11 @@ export class Claims {
       this.#hasPulled || peers.holders.length <= patientAbove ? [] : [...gossipPausesMs]
     while (this.#claim === claim) {
       const request = { ...this.#prepareOf(claim, peer), view: claim.view }
-      const reply = parsePermission(await peers.request(peer, request, prepareTimeoutMs))
+      const reply = parsePermission(await peers.request(peer, request, this.#prepareTimeoutMs))
       if (reply.answer === 'wait') continue
       if (reply.answer === 'granted' && reply.boot === boot) {
         if (reply.isShared) claim.isShared = true
+        if (reply.isClear) claim.confirmed.add(node)
         this.#account(peer, reply.completed)
         // Two nodes that join at once learn of each other here.
         if ((reply.peers as readonly Peer[]).every((other) => this.#knowsOf(other))) return
@@ -439,6 +453,11 @@ export class Claims {
       if (pauseMs === undefined || this.#isClosed) throw viewsDiffer(node)
       await sleep(host.environment.scheduler, pauseMs)
     }
+  }
+
+  get #prepareTimeoutMs(): number {
+    const { minMs, perPeerMs, maxMs } = prepareTimeout
+    return Math.min(Math.max(minMs, perPeerMs * this.#deps.peers.holders.length), maxMs)
   }
 
   #knowsOf(peer: Peer): boolean {
@@ -458,6 +477,7 @@ export class Claims {
       takesPieces: true,
       ...(handover.isEmpty && { isClear: true }),
     }
+    if (pull.isClear && claim.view.includes(peer[0])) this.#recordOf(peer).isSelfClear = true
     const pace = new PullPace(host.environment.scheduler)
     let stored = 0
     for (let pages = 0; !claim.isVoid; pages++) {
@@ -492,6 +512,7 @@ export class Claims {
       boot: host.environment.bootId,
       completed: this.#completedFor([from, boot]),
       peers: answer === 'granted' ? peers.others() : [],
+      ...(answer === 'granted' && this.#records.get(from)?.isSelfClear && { isClear: true }),
     })
     if (!this.#isHolder([from, boot]) || !peers.candidates.includes(from)) return reply('unknown')
     this.#clock = Math.max(this.#clock, stamp)
@@ -533,6 +554,7 @@ export class Claims {
       : this.#deps.handover.give(from, pull, cursor, this.#isInDoubt)
     record.pull.sent = page.values.length
     if (page.isLast) record.pull = null
+    record.isSelfClear = page.isClear === true && this.#deps.peers.candidates.includes(from)
     if (page.isLast || page.served !== undefined) record.seen = Math.max(record.seen, stamp)
     return page
   }
@@ -560,6 +582,7 @@ export class Claims {
         hasMet: false,
         sinceMs,
         isClear: false,
+        isSelfClear: false,
         completed: null,
         pull: null,
       }

@@ -20,6 +20,8 @@ export interface Permission {
   readonly peers: readonly (readonly [string, string])[]
   /** The receiver's own claim has the same view and runs alongside, so neither may change its view. */
   readonly isShared?: boolean
+  /** The sender has said that it is clear, and has had the receiver in its view ever since. No pull is needed. */
+  readonly isClear?: boolean
 }
 
 /** Takes the next page of the keys that the sender owns among `view`. */
@@ -178,6 +180,7 @@ export function parsePermission(payload: unknown): Permission {
     completed: isCount,
     peers,
     isShared: optional(isFlag),
+    isClear: optional(isFlag),
   })
 }
 

@@ -351,6 +351,7 @@ describe('the claim of a peer', () => {
       boot: 'b1',
       completed: 1,
       peers: [['a', 'a1']],
+      isClear: true,
     })
     await node.change('a', 'draining')
     expect(node.sent[0]).toEqual({
@@ -649,6 +650,24 @@ describe('a later claim', () => {
     await prepare(node)
     await node.change('a', 'failed')
     expect(node.requests).toContain('pull d')
+  })
+
+  it('only asks after a suspension, unless a peer cannot confirm that it is clear', async () => {
+    const node = await amongClear()
+    for (const peer of ['a', 'c']) node.script(`prepare ${peer}`, clear)
+    node.claims.suspend()
+    await node.claim()
+    expect(node.requests).toEqual(['prepare a', 'prepare c', 'prepare d', 'pull d'])
+    expect(node.holds()).toBe(true)
+    expect(await node.prepareFrom('c')).toMatchObject({ completed: 1 })
+  })
+
+  it.each(['draining', 'failed'])('ends the confirmation to a peer that was %s', async (state) => {
+    const node = await amongClear()
+    await node.change('a', state)
+    await node.change('a', 'alive')
+    expect(await node.prepareFrom('a')).not.toHaveProperty('isClear')
+    expect(await node.prepareFrom('c')).toMatchObject(clear)
   })
 
   it('lets the pull of a spared peer with another view wait for its end', async () => {
