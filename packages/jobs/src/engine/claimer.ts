@@ -1,4 +1,4 @@
-import type { MessageToStore, StoredMessage, TimerHandle } from '@nodosum/kernel'
+import type { MessageToStore, QueueName, StoredMessage, TimerHandle } from '@nodosum/kernel'
 import { parseRecord } from '../json-checks.ts'
 import type { OutboxDependencies } from '../ports.ts'
 import type { Rank } from './backlog.ts'
@@ -29,6 +29,13 @@ export interface ClaimerDependencies
   nowMs(): number
   /** Resolves when the message is settled, and never rejects. Releases the slot. */
   dispatch(message: StoredMessage, claim: Claim): Promise<void>
+}
+
+interface ClaimerEvents {
+  /** A queue may have jobs of a lower priority than was known. */
+  staleRank(): void
+  /** A claim has taken all ready jobs of a queue. */
+  emptied(queue: QueueName): void
 }
 
 export interface ClaimOffer extends NonNullable<MessageToStore['claimOffer']> {
@@ -78,7 +85,7 @@ export class Claimer {
   shortClaims = 0
   readonly #application: string
   readonly #dependencies: ClaimerDependencies
-  readonly #onStaleRank: () => void
+  readonly #events: ClaimerEvents
   /** By route. Only queues with ready or running jobs stay here. */
   readonly #queues = new Map<string, ClaimQueue>()
   /** Claimed messages that are dispatched at the end of this event loop turn. */
@@ -91,8 +98,8 @@ export class Claimer {
   #pause: TimerHandle | null = null
   #nextPauseMs = 0
 
-  constructor(application: string, dependencies: ClaimerDependencies, onStaleRank: () => void) {
-    this.#onStaleRank = onStaleRank
+  constructor(application: string, dependencies: ClaimerDependencies, events: ClaimerEvents) {
+    this.#events = events
     this.#application = application
     this.#dependencies = dependencies
   }
@@ -432,10 +439,13 @@ export class Claimer {
         this.shortClaims += 1
         if (priorityMin !== undefined) {
           backlog.exhaustedFrom(priorityMin, mark)
-          this.#onStaleRank()
+          this.#events.staleRank()
         }
         if (bytes > largeClaimBytes) backlog.waiting += limit - messages.length
-        else backlog.exhausted(mark)
+        else {
+          backlog.exhausted(mark)
+          if (priorityMin === undefined) this.#events.emptied(name)
+        }
       } else if (lease.isShared && mayHaveMore(queue, messages, nowMs)) backlog.add()
       this.#count(queue, messages.length, bytes)
       return messages

@@ -1,5 +1,5 @@
 import type { QueueName, TimerHandle } from '@nodosum/kernel'
-import { type TurnPace, type Turns, untilTurnMs } from '@nodosum/kernel/internal'
+import { afterListening, type TurnPace, type Turns, untilTurnMs } from '@nodosum/kernel/internal'
 import type { OutboxDependencies } from '../ports.ts'
 import { Claimer, type ClaimerDependencies } from './claimer.ts'
 import type { NewJobs } from './workers.ts'
@@ -20,7 +20,7 @@ const pollsBeforeRest = { start: 20, backlog: 2 }
  * The delay follows the poll's own duration, or on a starved machine each late claim would wake all nodes.
  */
 const secondLook = { minMs: 25, perPollMs: 4, maxMs: 500 }
-/** A poll does not count the jobs. Each woken worker that was resting polls, and wakes as many if jobs are left. */
+/** A poll does not count the jobs. Each woken worker that was resting wakes as many if its own claims leave jobs. */
 const wokenForBacklog = 4
 
 type PollerDependencies = ClaimerDependencies & Pick<OutboxDependencies, 'turnTakers'>
@@ -38,13 +38,15 @@ export class Poller {
   readonly #claimers = new Map<string, Claimer>()
   #timer: TimerHandle | null = null
   #secondLook: TimerHandle | null = null
+  /** How long the last poll took. */
+  #pollMs = 0
   /** On the monotonic clock. */
   #nextPollMs = Number.POSITIVE_INFINITY
   #isPolling = false
   #pollsBeforeRest: number = pollsBeforeRest.start
   /** Whether the node was resting after its last poll. */
   #hasRested = false
-  /** For each queue that the last poll has found ready, how many polls in a row have. */
+  /** For each queue that the last poll has found ready, how many polls in a row have, without a claim that emptied it. */
   #sightings = new Map<string, number>()
   /** The store's clock minus the monotonic one. Null if the store has no clock. */
   #clockOffsetMs: number | null = null
@@ -73,7 +75,10 @@ export class Poller {
   claimer(application: string): Claimer {
     let claimer = this.#claimers.get(application)
     if (claimer === undefined) {
-      claimer = new Claimer(application, this.#dependencies, () => this.pollWithin(dueDelayMinMs))
+      claimer = new Claimer(application, this.#dependencies, {
+        staleRank: () => this.pollWithin(dueDelayMinMs),
+        emptied: (queue) => this.#sightings.delete(nameOf(queue)),
+      })
       this.#claimers.set(application, claimer)
     }
     return claimer
@@ -98,12 +103,9 @@ export class Poller {
   /** Call when another node has announced jobs. */
   woken(queue: QueueName & NewJobs): void {
     this.claimer(queue.application).added(queue.route, queue)
-    if (queue.count < wokenForBacklog) return
-    const wasResting = this.turns !== null
-    this.#stayAwake()
-    if (!wasResting) return
+    if (queue.count < wokenForBacklog || this.turns === null) return
     this.#sightings.set(nameOf(queue), 1)
-    this.pollWithin(dueDelayMinMs)
+    this.#lookAgain()
   }
 
   async dispatchClaimed(application: string): Promise<void> {
@@ -167,6 +169,7 @@ export class Poller {
     const setPauses = this.#dependencies.pauses?.beginRead()
     const startMs = scheduler.nowMs()
     const { ready, nextDueMs, nextTickMs, pauses, clockMs } = await store.queues.poll(nowMs())
+    this.#pollMs = scheduler.nowMs() - startMs
     this.#clockOffsetMs = clockMs === undefined ? null : clockMs - scheduler.nowMs()
     this.#pollsBeforeRest = Math.max(0, this.#pollsBeforeRest - 1)
     setPauses?.(pauses)
@@ -176,7 +179,7 @@ export class Poller {
     state.jobs.polled()
     for (const end of endings) end()
     for (const head of ready) this.claimer(head.application).wake(head.route, undefined, head)
-    if (clockMs !== undefined) this.#wakeWorkers(ready, scheduler.nowMs() - startMs)
+    if (clockMs !== undefined) this.#wakeWorkers(ready)
     this.#hasRested = this.turns !== null
     for (const [application, claimer] of this.#claimers) {
       if (claimer.prune()) this.#claimers.delete(application)
@@ -186,14 +189,8 @@ export class Poller {
   }
 
   /** A queue that stays ready needs no further wake-up, because it soon ends the rest of every node. */
-  #wakeWorkers(
-    ready: readonly (QueueName & { readonly priority: number })[],
-    pollMs: number,
-  ): void {
-    const { minMs, perPollMs, maxMs } = secondLook
-    const secondLookMs = Math.min(Math.max(minMs, perPollMs * pollMs), maxMs)
+  #wakeWorkers(ready: readonly (QueueName & { readonly priority: number })[]): void {
     const earlier = this.#sightings
-    const claiming: string[] = []
     this.#sightings = new Map()
     for (const head of ready) {
       const sightings = (earlier.get(nameOf(head)) ?? 0) + 1
@@ -201,23 +198,20 @@ export class Poller {
       const claimer = this.claimer(head.application)
       const jobs = { priority: head.priority, isUncommitted: false }
       if (sightings === 1) {
-        if (claimer.canRun(head.route)) claiming.push(nameOf(head))
-        else {
-          claimer.notify(head.route, { ...jobs, count: 1 })
-          this.pollWithin(secondLookMs)
-        }
+        if (!claimer.canRun(head.route)) claimer.notify(head.route, { ...jobs, count: 1 })
+        this.#lookAgain()
       } else this.#stayAwake()
       if (sightings === 2) claimer.notify(head.route, { ...jobs, count: wokenForBacklog })
     }
-    if (claiming.length > 0) this.#lookAgainUnlessClaimed(claiming, secondLookMs)
   }
 
-  /** This node's own claim is a second look too, if it comes back short. */
-  #lookAgainUnlessClaimed(queues: readonly string[], secondLookMs: number): void {
-    this.#secondLook?.cancel()
-    this.#secondLook = this.#dependencies.scheduler.after(secondLookMs, () => {
-      if (this.hasWork) this.pollWithin(0)
-      else for (const name of queues) this.#sightings.delete(name)
+  /** Polls again soon, unless this node's own claims empty the queues first. */
+  #lookAgain(): void {
+    const { minMs, perPollMs, maxMs } = secondLook
+    const delayMs = Math.min(Math.max(minMs, perPollMs * this.#pollMs), maxMs)
+    this.#secondLook ??= afterListening(this.#dependencies.scheduler, delayMs, () => {
+      this.#secondLook = null
+      if (this.#sightings.values().some((count) => count === 1)) this.pollWithin(0)
     })
   }
 

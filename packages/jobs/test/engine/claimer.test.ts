@@ -88,9 +88,10 @@ async function claiming(given: Partial<World> = {}) {
     self: 'worker-1',
     onlyEnqueues: () => world.onlyEnqueues,
   }
-  const claimer: Claimer = new Claimer('mail', dependencies, () =>
-    scheduler.after(10, () => void poll()),
-  )
+  const claimer: Claimer = new Claimer('mail', dependencies, {
+    staleRank: () => void scheduler.after(10, () => void poll()),
+    emptied: () => undefined,
+  })
   /** Stores jobs without telling the claimer. */
   const write = (count: number, route = 'any', priority = 0) => {
     for (const _ of upTo(count))

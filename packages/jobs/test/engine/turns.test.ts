@@ -17,7 +17,7 @@ async function resting(ids = ['a', 'b', 'c', 'd']) {
     takers: ids,
     ready: [] as (typeof head)[],
     frozen: '',
-    mode: 'none' as 'none' | 'slots',
+    mode: 'none' as 'none' | 'slots' | 'open',
   }
   const polls: { id: string; atMs: number }[] = []
   const woken: [node: string, jobs: number][] = []
@@ -118,9 +118,17 @@ it('wakes more workers once for a queue that stays ready, and rests soon after i
   expect(await watch(16_000)).toEqual({ count: 40, gapMs: 400 })
 })
 
+it('goes on resting if each poll finds a job, but its claim empties the queue', async () => {
+  const { world, woken, watch } = await resting()
+  world.mode = 'open'
+  world.ready = [head]
+  expect(await watch(16_000)).toEqual({ count: 40, gapMs: 400 })
+  expect(woken).toEqual([])
+})
+
 it.each([
   [1, 1],
-  [4, 3],
+  [4, 2],
 ])('that is woken for %i jobs polls %i times in a round', async (count, polls) => {
   const { outboxes, watch } = await resting()
   outboxes[0]?.wake({ ...head, count, isUncommitted: false })

@@ -48,6 +48,8 @@ export function loopMeterOf(scheduler: Scheduler): LoopMeter {
  * process, to which the pause looks like idle time, or a pause in virtual time.
  */
 export class LoopMeter {
+  /** When a timer last showed a block, on the monotonic clock. */
+  blockedAtMs: number = Number.NEGATIVE_INFINITY
   readonly #scheduler: Scheduler
   readonly #pending = new Set<MeteredTimer>()
   #sampledMs = 0
@@ -118,6 +120,7 @@ export class LoopMeter {
     const fire = (): void => {
       const { lateMs } = metered
       pending.delete(metered)
+      if (lateMs > blockedAfterMs) this.blockedAtMs = scheduler.nowMs()
       if (this.#watches.size > 0) this.#sample(lateMs > blockedAfterMs)
       run(lateMs)
     }

@@ -29,6 +29,7 @@ const deferMs = 500
 const retryMinMs = 10
 const retryMaxMs = 500
 const quietMaxMs = 1_000
+const sampleSize = 3
 /** Among more owners than this, a first claim asks a peer with another member list again after these pauses. */
 const patientAbove = 8
 const gossipPausesMs = [100, 200, 400]
@@ -108,6 +109,8 @@ export class Claims {
   readonly #checking = new Set<NodeId>()
   /** No peer holds a key that this node owns among these nodes, except for those in `#busy`. */
   #held: readonly NodeId[] | null = null
+  /** While `#held` is null only because of an accusation: the clear peers that speak for the others. */
+  #sample: readonly NodeId[] | null = null
   #busy = new Map<string, NodeId>()
   #claim: Claim | null = null
   #clock = 0
@@ -208,9 +211,27 @@ export class Claims {
   /** Suspends all keys until the peers have confirmed that none claimed them without this node. */
   suspend(): void {
     this.#held = null
+    this.#sample = null
     this.#deps.handover.reservations.clear()
     if (this.#claim !== null) this.#claim.isOutdated = true
     this.#deps.suspended()
+  }
+
+  /**
+   * Like `suspend`, after this node has refuted an accusation, which on a starved machine is mostly false. A failure reaches
+   * all members that are in contact, so a few speak for the rest, besides those with whom this node has lost contact.
+   */
+  accused(): void {
+    const { peers, host } = this.#deps
+    const wasSettled = this.#held !== null || this.#sample !== null
+    this.suspend()
+    if (!wasSettled) return
+    const clear = peers.others(peers.candidates).filter((peer) => this.#recordOf(peer).isClear)
+    const members = host.membership.members()
+    this.#sample = [
+      ...host.environment.random.shuffle(clear.map(([node]) => node)).slice(0, sampleSize),
+      ...members.flatMap(({ nodeId, state }) => (state === 'alive' ? [] : nodeId)),
+    ]
   }
 
   /** Like `suspend`, and no value moves until then. */
@@ -299,7 +320,8 @@ export class Claims {
   /** Two nodes that are in each other's view never own the same key, so the claims of such a peer need no turn either. */
   #maySpare([node, boot]: Peer): boolean {
     const record = this.#records.get(node)
-    if (this.#held === null || record?.boot !== boot || !record.isClear) return false
+    if (record?.boot !== boot || !record.isClear) return false
+    if (this.#held === null && (this.#sample?.includes(node) ?? true)) return false
     return this.#deps.peers.candidates.includes(node)
   }
 
@@ -383,6 +405,7 @@ export class Claims {
     this.#deps.checkAbsence()
     if (claim.isOutdated) return
     this.#hold(claim.view)
+    this.#sample = null
     this.#busy = progress.busy
     this.#complete(claim)
     this.#isInDoubt = false
@@ -445,6 +468,7 @@ export class Claims {
       if (reply.answer === 'granted' && reply.boot === boot) {
         if (reply.isShared) claim.isShared = true
         if (reply.isClear) claim.confirmed.add(node)
+        else if (this.#sample?.includes(node)) this.#sample = null
         this.#account(peer, reply.completed)
         // Two nodes that join at once learn of each other here.
         if ((reply.peers as readonly Peer[]).every((other) => this.#knowsOf(other))) return
@@ -536,8 +560,10 @@ export class Claims {
     if (!this.#isHolder([from, boot]) || (own?.pulling && !isSameView(view, own.view)))
       throw refusedPull(from)
     // Every key of the peer ranks it above this node, provided that its view includes this node.
-    if (!view.includes(this.#self)) this.#held = null
-    else if (this.#held?.includes(from) === false) this.#hold([...this.#held, from])
+    if (!view.includes(this.#self)) {
+      this.#held = null
+      this.#sample = null
+    } else if (this.#held?.includes(from) === false) this.#hold([...this.#held, from])
     const record = this.#recordOf([from, boot])
     record.isClear = view.includes(this.#self) && (record.isClear || pull.isClear === true)
     if (record.pull?.stamp !== stamp) this.#deps.checkPeerView(view)

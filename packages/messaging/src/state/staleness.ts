@@ -53,7 +53,7 @@ export class Staleness {
     else if (wallMs - this.#activeWallMs >= host.pauseMs) claims.doubt()
     // Peers that declared this node failed route to it again as soon as it refutes any accusation.
     const { refutations } = host.membership.counters
-    if (refutations !== this.#refutations) claims.suspend()
+    if (refutations !== this.#refutations) claims.accused()
     this.#refutations = refutations
     this.#activeMs = nowMs
     this.#activeWallMs = wallMs

@@ -662,6 +662,27 @@ describe('a later claim', () => {
     expect(await node.prepareFrom('c')).toMatchObject({ completed: 1 })
   })
 
+  it.each<[string, Reply, number[]]>([
+    ['a few peers and the suspects, if they have kept this node', clear, [3, 4]],
+    ['every peer, if one has not', {}, [9]],
+  ])('after an accusation asks %s', async (_, reply, counts) => {
+    const peers = [...'acdefghij']
+    const node = new Claimant(['b', ...peers])
+    for (const peer of peers) node.script(`pull ${peer}`, clear)
+    await node.claim()
+    await node.pass(1_000)
+    node.sent.length = 0
+    for (const peer of peers) node.script(`prepare ${peer}`, reply)
+    node.set('j', 'suspect')
+    node.claims.accused()
+    expect(node.holds()).toBe(false)
+    await node.claim()
+    const asked = node.requests.filter((request) => request.startsWith('prepare'))
+    expect(asked).toContain('prepare j')
+    expect(counts).toContain(asked.length)
+    expect(node.holds()).toBe(true)
+  })
+
   it.each(['draining', 'failed'])('ends the confirmation to a peer that was %s', async (state) => {
     const node = await amongClear()
     await node.change('a', state)

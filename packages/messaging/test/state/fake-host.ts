@@ -1,4 +1,4 @@
-import { type NodeId, parseNodeId } from '@nodosum/kernel'
+import { type NodeId, parseNodeId, seededRandom } from '@nodosum/kernel'
 import { type SimulatedScheduler, simulatedScheduler } from '@nodosum/testkit'
 import type { Directory } from '../../src/ports.ts'
 import { rendezvousOwner } from '../../src/routing/rendezvous.ts'
@@ -69,6 +69,7 @@ export class FakeHost {
         directory,
         drain: { owners: directory.candidates },
         access: null,
+        random: seededRandom(1),
         idleWatch: { notify: () => undefined },
         messageBytesMax: 100,
         scheduler: {

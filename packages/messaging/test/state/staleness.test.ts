@@ -13,7 +13,7 @@ function setup({ stateOfA = 'alive', hasHandover = true } = {}) {
   node.set('a', stateOfA)
   const verdicts: string[] = []
   const claims = Object.fromEntries(
-    ['reset', 'paused', 'doubt', 'suspend'].map((verdict) => [
+    ['reset', 'paused', 'doubt', 'suspend', 'accused'].map((verdict) => [
       verdict,
       () => verdicts.push(verdict),
     ]),
@@ -80,7 +80,7 @@ describe('an absence of this node', () => {
     node.counters.refutations += 1
     staleness.checkAbsence()
     staleness.checkAbsence()
-    expect(verdicts).toEqual(['suspend'])
+    expect(verdicts).toEqual(['accused'])
   })
 
   it('resets the state when membership reports it', () => {

@@ -165,8 +165,10 @@ export class PathMonitor {
     const path = this.#paths.get(pooled)
     if (path === undefined || this.#watched.has(path)) return
     // Earlier sweeps saw no traffic, so all of it belongs to the last interval.
-    const { sweepMs } = this.#dependencies
-    const ignored = path.isInRegularUse(nowMs, sweepMs) ? {} : { silenceMs: 0 }
+    const { sweepMs, scheduler } = this.#dependencies
+    // Its own lag would explain the stall anyway, and sampling would only add to the load of a starved machine.
+    const hasLagged = nowMs - loopMeterOf(scheduler).blockedAtMs <= 3 * sweepMs
+    const ignored = path.isInRegularUse(nowMs, sweepMs) && !hasLagged ? {} : { silenceMs: 0 }
     const sample = { ...path.sampleRate(nowMs), elapsedMs: sweepMs, ...ignored }
     if (!path.choice.isRelevant(sample)) return this.#offerIfSteady(path, sample, nowMs)
     this.#watch(path, nowMs)
