@@ -1,5 +1,4 @@
 import type { ApplicationId, NodeId, QueueName, TimerHandle } from '@nodosum/kernel'
-import { afterListening } from '@nodosum/kernel/internal'
 import type { Pauses } from '../engine/pauses.ts'
 import type { NewJobs, Route, Slot } from '../engine/workers.ts'
 import { type Host, sendWake } from './job-channel.ts'
@@ -19,8 +18,11 @@ const fallbacksMax = 8
  * then need fewer statements per job (benchmark `postgres-jobs`).
  */
 const burst = { jobs: 32, pauseMs: 20 }
-/** A node with a free slot has this long to begin its own claim for a single job, before it wakes another. A stall of its own counts less. */
-const ownClaimMs = 50
+/**
+ * A node with a free slot has this long to begin its own claim for a single job, before it wakes another. Getting the slot takes
+ * some turns of the event loop, however long they are on a starved machine.
+ */
+const ownClaim = { turns: 10, thenMs: 20 }
 
 export interface QueueWorkersDependencies
   extends Pick<Host, 'self' | 'directory' | 'scheduler' | 'random' | 'channel'> {
@@ -164,13 +166,20 @@ export class QueueWorkers implements Route, CreditUser {
     this.#waking = null
   }
 
+  #awaitOwnClaim(turns: number): void {
+    const { scheduler } = this.#dependencies
+    this.#waking =
+      turns > 0
+        ? scheduler.immediate(() => this.#awaitOwnClaim(turns - 1))
+        : scheduler.after(ownClaim.thenMs, () => this.#wakePeers(false))
+  }
+
   #wakePeers(mayWait: boolean): void {
     const { self, channel, storePeers, scheduler, hasFreeSlot } = this.#dependencies
     const { count, priority, isUncommitted } = this.#news
     this.mode()
     if (mayWait && count === 1 && this.#all.includes(self) && hasFreeSlot(this.#name.application)) {
-      this.#waking = afterListening(scheduler, ownClaimMs, () => this.#wakePeers(false))
-      return
+      return this.#awaitOwnClaim(ownClaim.turns)
     }
     this.cancelWakeUp()
     // During a burst the workers take turns, because all that are woken together claim the same jobs.
