@@ -34,8 +34,8 @@ export interface ClaimerDependencies
 interface ClaimerEvents {
   /** A queue may have jobs of a lower priority than was known. */
   staleRank(): void
-  /** A claim has taken all ready jobs of a queue. */
-  emptied(queue: QueueName): void
+  /** @param isEmptied whether the claim has taken all ready jobs of the queue */
+  claimed(queue: QueueName, jobs: number, isEmptied: boolean): void
 }
 
 export interface ClaimOffer extends NonNullable<MessageToStore['claimOffer']> {
@@ -109,6 +109,10 @@ export class Claimer {
     for (const queue of this.#queues.values())
       if (queue.isClaiming || queue.backlog.isUnranked || queue.hasDemand) return true
     return this.#claimed.length > 0
+  }
+
+  get isClaiming(): boolean {
+    return this.#claims.size > 0
   }
 
   /** Whether further claims are likely. */
@@ -442,11 +446,10 @@ export class Claimer {
           this.#events.staleRank()
         }
         if (bytes > largeClaimBytes) backlog.waiting += limit - messages.length
-        else {
-          backlog.exhausted(mark)
-          if (priorityMin === undefined) this.#events.emptied(name)
-        }
+        else backlog.exhausted(mark)
       } else if (lease.isShared && mayHaveMore(queue, messages, nowMs)) backlog.add()
+      const isShort = messages.length < limit && bytes <= largeClaimBytes
+      this.#events.claimed(name, messages.length, isShort && priorityMin === undefined)
       this.#count(queue, messages.length, bytes)
       return messages
     } catch (error) {

@@ -1,5 +1,5 @@
 import type { QueueName, TimerHandle } from '@nodosum/kernel'
-import { afterListening, type TurnPace, type Turns, untilTurnMs } from '@nodosum/kernel/internal'
+import { type TurnPace, type Turns, untilTurnMs } from '@nodosum/kernel/internal'
 import type { OutboxDependencies } from '../ports.ts'
 import { Claimer, type ClaimerDependencies } from './claimer.ts'
 import type { NewJobs } from './workers.ts'
@@ -38,6 +38,7 @@ export class Poller {
   readonly #claimers = new Map<string, Claimer>()
   #timer: TimerHandle | null = null
   #secondLook: TimerHandle | null = null
+  #claimedSinceLook = 0
   /** How long the last poll took. */
   #pollMs = 0
   /** On the monotonic clock. */
@@ -77,7 +78,10 @@ export class Poller {
     if (claimer === undefined) {
       claimer = new Claimer(application, this.#dependencies, {
         staleRank: () => this.pollWithin(dueDelayMinMs),
-        emptied: (queue) => this.#sightings.delete(nameOf(queue)),
+        claimed: (queue, jobs, isEmptied) => {
+          this.#claimedSinceLook += jobs
+          if (isEmptied) this.#sightings.delete(nameOf(queue))
+        },
       })
       this.#claimers.set(application, claimer)
     }
@@ -207,12 +211,21 @@ export class Poller {
 
   /** Polls again soon, unless this node's own claims empty the queues first. */
   #lookAgain(): void {
+    if (this.#secondLook !== null) return
     const { minMs, perPollMs, maxMs } = secondLook
-    const delayMs = Math.min(Math.max(minMs, perPollMs * this.#pollMs), maxMs)
-    this.#secondLook ??= afterListening(this.#dependencies.scheduler, delayMs, () => {
-      this.#secondLook = null
-      if (this.#sightings.values().some((count) => count === 1)) this.pollWithin(0)
-    })
+    const wait = (delayMs: number, waitedMs: number): void => {
+      this.#secondLook = this.#dependencies.scheduler.after(delayMs, () => {
+        this.#secondLook = null
+        if (!this.#sightings.values().some((count) => count === 1)) return
+        const isClaiming = this.#claimers.values().some((claimer) => claimer.isClaiming)
+        const mayEmpty = isClaiming && this.#claimedSinceLook < wokenForBacklog
+        if (mayEmpty && waitedMs < maxMs) wait(delayMs, waitedMs + delayMs)
+        else this.pollWithin(0)
+      })
+    }
+    this.#claimedSinceLook = 0
+    const firstMs = Math.min(Math.max(minMs, perPollMs * this.#pollMs), maxMs)
+    wait(firstMs, firstMs)
   }
 
   #stayAwake(): void {

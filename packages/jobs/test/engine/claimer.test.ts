@@ -90,7 +90,7 @@ async function claiming(given: Partial<World> = {}) {
   }
   const claimer: Claimer = new Claimer('mail', dependencies, {
     staleRank: () => void scheduler.after(10, () => void poll()),
-    emptied: () => undefined,
+    claimed: () => undefined,
   })
   /** Stores jobs without telling the claimer. */
   const write = (count: number, route = 'any', priority = 0) => {

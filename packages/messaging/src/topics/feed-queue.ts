@@ -57,6 +57,8 @@ export function toStubs(batch: Uint8Array): QueuedMessage {
 }
 
 interface FeedQueueEvents {
+  /** Whether messages must wait for `resume`. */
+  isHeld(): boolean
   /** The queue has shrunk, or `silentMs` has changed. */
   changed(): void
   /** The lane has refused messages, so their gap notice needs retries. */
@@ -100,7 +102,11 @@ export class FeedQueue {
     this.bytes += message.bytes + copyOverheadBytes
     this.#rest.offer(message)
     this.#endsWithGap = message.settings === gapSettings
-    if (this.#head === null) this.#pump()
+    this.resume()
+  }
+
+  resume(): void {
+    if (this.#head === null && !this.#events.isHeld()) this.#pump()
   }
 
   /** Queues a gap notice in the place of a dropped message. */

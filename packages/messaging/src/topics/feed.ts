@@ -72,6 +72,7 @@ export class Feed {
       scheduler.nowMs(),
     )
     this.queue = new FeedQueue(lane, deps.budget, scheduler, {
+      isHeld: () => peer.isAwaitingTurn && this.#closed === null,
       changed: deps.changed,
       refused: () => this.confirmed.skipped(scheduler.nowMs()),
     })
@@ -112,7 +113,8 @@ export class Feed {
 
   /** Writes a message directly to the session's buffer. Returns false if it must be queued instead. */
   offer(payload: EncodedPayload, prefix: Uint8Array): boolean {
-    return this.queue.bytes === 0 && this.lane.offerCopy(payload, prefix, copySettings.marks)
+    if (this.queue.bytes > 0 || this.peer.isAwaitingTurn) return false
+    return this.lane.offerCopy(payload, prefix, copySettings.marks)
   }
 
   /** Counts a message that the subscriber gets in full. A stub or notice is no message. */
@@ -137,6 +139,8 @@ export class Feed {
     this.#denialTimer?.cancel()
     this.stubs.close()
     this.lane.close(this.#closed)
+    // The closed lane rejects what was held, which frees its memory.
+    this.queue.resume()
   }
 
   #sendStubs(batch: Uint8Array, onDropped: () => void): void {

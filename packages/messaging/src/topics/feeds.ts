@@ -263,6 +263,10 @@ export class Feeds {
     this.#routes.clear()
   }
 
+  resume(peer: Peer): void {
+    for (const { queue } of this.#subscribers.get(peer)?.values() ?? []) queue.resume()
+  }
+
   #route(topic: Topic): readonly Feed[] {
     const feeds = [...this.#subscribers.keys()]
       .filter((peer) => peer.topics.has(topic.id))

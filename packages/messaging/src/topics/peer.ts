@@ -40,6 +40,8 @@ export class Peer {
   /** Its latest `skipped` entry for each topic that this node uses. These have been reported already. */
   readonly skipped: Map<string, number> = new Map()
   isSyncing = false
+  /** Whether this node's first publish has yet to reach it. Its messages wait until then. */
+  isAwaitingTurn = false
   /** False while its latest status says that it has never published. */
   isPublisher = true
   /** Whether its status says that it can be given a filter. */

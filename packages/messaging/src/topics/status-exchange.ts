@@ -4,6 +4,7 @@ import { inRootContext } from '@nodosum/kernel/node/internal'
 import type { MessageContext } from '../contracts/handler-context.ts'
 import { DepartureRelay } from './departure-relay.ts'
 import type { TopicDependencies } from './dependencies.ts'
+import { Introductions } from './introductions.ts'
 import { Peer } from './peer.ts'
 import type { PeerTable } from './peer-table.ts'
 import type { TopicTable } from './topic-table.ts'
@@ -34,6 +35,8 @@ export interface ExchangeEvents {
   overlooked(nodeId: NodeId, atMs: number): void
   /** A status or membership may have changed what is known of the peers. */
   peersChanged(): void
+  /** The peer no longer `isAwaitingTurn`. */
+  turnCame(peer: Peer): void
   isClosed(): boolean
   /** Whether this node publishes no more and owes the peer nothing. */
   hasEnded(peer: Peer): boolean
@@ -48,6 +51,7 @@ export class StatusExchange {
   readonly #topics: TopicTable
   readonly #events: ExchangeEvents
   readonly #relay: DepartureRelay
+  readonly #introductions: Introductions
   readonly #waiters = new Set<() => void>()
   #isPublisher = false
   /** When `self.version` last changed. */
@@ -76,6 +80,10 @@ export class StatusExchange {
     this.#topics = topics
     this.#events = events
     this.#relay = new DepartureRelay(bootId)
+    this.#introductions = new Introductions(deps.environment, (peer) => {
+      this.#syncIfDue(peer)
+      events.turnCame(peer)
+    })
     this.self = new Peer(self, bootId, scheduler.nowMs())
     this.self.version = 0
   }
@@ -97,7 +105,7 @@ export class StatusExchange {
   /** Fetches the topics of the peers that have sent none yet. Returns null if there are no such peers. */
   discover(timeoutMs: number): Promise<unknown> | null {
     this.#isPublisher = true
-    const version = this.#changed()
+    const version = this.#changed(this.#active((peer) => peer.version >= 0))
     const isUnconfirmed = (peer: Peer): boolean => peer.confirmedVersion < version
     void this.#until(() => this.#isComplete(isUnconfirmed), patienceMs).then(() => {
       this.#overdueVersion = version
@@ -164,13 +172,16 @@ export class StatusExchange {
     return reply
   }
 
+  /** Call it when this node begins to close. */
+  hurry(): void {
+    this.#introductions.flush()
+  }
+
   /** Starts an exchange with each peer that needs one. */
   sync(): void {
     const peers = this.#events.isClosed() ? [] : this.#peers.all
     this.#relay.update(peers)
-    for (const peer of peers) {
-      if (!peer.isSyncing && this.#isDue(peer)) void inRootContext(() => this.#syncWith(peer))
-    }
+    for (const peer of peers) this.#syncIfDue(peer)
     this.#events.peersChanged()
     this.#wake()
   }
@@ -185,12 +196,19 @@ export class StatusExchange {
     return this.#active((peer) => peer.confirmedVersion >= this.#overdueVersion).length > 0
   }
 
-  #changed(): number {
+  /** @param paced the peers that need not all learn of it at once */
+  #changed(paced: readonly Peer[] = []): number {
     this.self.version += 1
     this.#changedMs = this.#deps.environment.scheduler.nowMs()
     this.#events.topicsChanged(this.self)
+    this.#introductions.flush()
+    this.#introductions.begin(paced)
     this.sync()
     return this.self.version
+  }
+
+  #syncIfDue(peer: Peer): void {
+    if (!peer.isSyncing && this.#isDue(peer)) void inRootContext(() => this.#syncWith(peer))
   }
 
   #isDue(peer: Peer): boolean {
@@ -198,6 +216,7 @@ export class StatusExchange {
     if (this.#isClient) return peer.confirmedVersion < this.self.version
     if (!peer.hasConfirmedEnd && this.#events.hasEnded(peer)) return true
     if (this.#relay.owes(peer, this.#peers.revision)) return true
+    if (peer.isAwaitingTurn) return false
     const needsTopics = this.#isPublisher && peer.version < 0
     const { version } = this.self
     return (
@@ -228,6 +247,7 @@ export class StatusExchange {
     while (this.#isDue(peer)) {
       // Every failure has the same remedy. Health reports a peer that stays unconfirmed.
       const isDone = await this.#exchange(peer).catch(() => false)
+      this.#introductions.ended(peer)
       this.#events.peersChanged()
       this.#wake()
       if (isDone) continue

@@ -53,6 +53,7 @@ export class TopicService {
       discovered: (peer) => this.publisher.sendKept(peer),
       skipped: (topic, atMs, peer) => this.subscriber.skipped(topic, atMs, peer),
       overlooked: (nodeId, atMs) => this.subscriber.overlooked(nodeId, atMs),
+      turnCame: (peer) => this.feeds.resume(peer),
       isClosed: () => this.#isClosed,
       peersChanged: () => this.#gaps.review(),
       // Closing discards the feeds, and with them the record of what is owed.
@@ -143,6 +144,7 @@ export class TopicService {
         return true
       }, leftMs)
     this.publisher.stop(nodeClosed())
+    this.exchange.hurry()
     this.feeds.stopStubs()
     await until(() => this.publisher.hasEnded && this.feeds.isSettled(this.exchange.self))
     this.#gaps.flush()
@@ -156,6 +158,7 @@ export class TopicService {
   close(): void {
     this.#isClosed = true
     this.publisher.close(nodeClosed())
+    this.exchange.hurry()
     this.peers.close()
     this.#gaps.flush()
     this.subscriber.close(nodeClosed())
