@@ -49,9 +49,9 @@ export function declaredFacts(extension: Uint8Array): {
   const reader = new ByteReader(extension, 1, extension.length)
   const first = reader.varint()
   if (reader.remaining === 0) return reader.failed ? {} : { startedMs: first }
-  const process = { host: printable(reader.text(hostLengthMax)), pid: first }
+  const place = { host: printable(reader.text(hostLengthMax)), pid: first }
   const start = reader.remaining > 0 && { startedMs: reader.varint() }
-  return reader.failed ? {} : { process, ...start }
+  return reader.failed ? {} : { process: place, ...start }
 }
 
 /** The name ends up in terminals and logs. */

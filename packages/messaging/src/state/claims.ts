@@ -5,7 +5,7 @@ import { handlerFailure, ReadyFailure } from '../base/failure.ts'
 import { rendezvousOwner } from '../routing/rendezvous.ts'
 import { ClaimProgress, PullPace } from './claim-progress.ts'
 import type { EntryTable } from './entry-table.ts'
-import type { Cursor, Handover } from './handover.ts'
+import type { Handover } from './handover.ts'
 import {
   type Page,
   type Permission,
@@ -15,6 +15,7 @@ import {
   parsePermission,
   parseRequest,
 } from './messages.ts'
+import { PeerRecords } from './peer-records.ts'
 import type { Peer, Peers } from './peers.ts'
 import type { StateHost } from './types.ts'
 
@@ -54,31 +55,6 @@ interface Claim {
   readonly ended: Promise<void>
 }
 
-interface PeerRecord {
-  readonly boot: string
-  /** The stamp of the peer's last claim that this node has accounted for. */
-  seen: number
-  /** Whether each of the two has accounted for the other's claims. */
-  hasMet: boolean
-  readonly sinceMs: number
-  /**
-   * Whether the peer has no key for which it ranks this node above itself. It gets none either for as long as this node
-   * is in its view, and this node learns of an end of that: by a pull, or by an accusation that it must refute.
-   */
-  isClear: boolean
-  /** Whether this node is clear for the peer: it has said so, and has had the peer in its view ever since. */
-  isSelfClear: boolean
-  /** What the peer is told instead of `#completed`, because the claims since then have spared it. */
-  completed: number | null
-  pull: {
-    readonly stamp: number
-    readonly cursor: Cursor
-    readonly untilMs: number
-    /** The number of values in the latest page. */
-    sent: number
-  } | null
-}
-
 interface ClaimsDependencies {
   readonly host: StateHost
   readonly peers: Peers
@@ -103,8 +79,7 @@ export class Claims {
   hasUncheckedPeers = false
   readonly #deps: ClaimsDependencies
   readonly #self: NodeId
-  /** Bounded by the member list. */
-  readonly #records = new Map<NodeId, PeerRecord>()
+  readonly #records: PeerRecords
   /** The peers that `checkNewPeers` is waiting for. */
   readonly #checking = new Set<NodeId>()
   /** No peer holds a key that this node owns among these nodes, except for those in `#busy`. */
@@ -114,7 +89,6 @@ export class Claims {
   #busy = new Map<string, NodeId>()
   #claim: Claim | null = null
   #clock = 0
-  #completed = 0
   #hasPulled = false
   /** Whether stale copies may exist. No value moves until this node has heard from every peer. */
   #isInDoubt = false
@@ -129,18 +103,19 @@ export class Claims {
   constructor(deps: ClaimsDependencies) {
     this.#deps = deps
     this.#self = deps.host.environment.self
+    this.#records = new PeerRecords(deps.host.environment.scheduler)
   }
 
   /** Whether values may be in flight to or from this node. A leave would overtake them, and lose them. */
   get isTransferring(): boolean {
     if (this.#claim?.pulling) return true
     const nowMs = this.#deps.host.environment.scheduler.nowMs()
-    return [...this.#records].some(([, { pull }]) => pull !== null && nowMs < pull.untilMs)
+    return [...this.#records.byNode].some(([, { pull }]) => pull !== null && nowMs < pull.untilMs)
   }
 
   /** The number of sent values that the peers' next pulls may still confirm. */
   get inFlight(): number {
-    return [...this.#records.values()].reduce((sum, { pull }) => sum + (pull?.sent ?? 0), 0)
+    return [...this.#records.byNode.values()].reduce((sum, { pull }) => sum + (pull?.sent ?? 0), 0)
   }
 
   get isInDoubt(): boolean {
@@ -162,7 +137,7 @@ export class Claims {
     if (!claim?.pulling || claim.isOutdated || this.#isInDoubt) return false
     if (rendezvousOwner(key, claim.view) !== this.#self || !claim.pulling.request(key)) return false
     // A node that was left out must learn of this use, even if the claim fails later.
-    this.#complete(claim)
+    this.#records.complete(claim)
     return true
   }
 
@@ -180,9 +155,9 @@ export class Claims {
   viewChanged(): void {
     const { peers } = this.#deps
     if (this.#held !== null) this.#hold(this.#held)
-    for (const [node, record] of this.#records) {
+    for (const [node, record] of this.#records.byNode) {
       record.isSelfClear &&= peers.candidates.includes(node)
-      if (!peers.isKnown([node, record.boot])) this.#records.delete(node)
+      if (!peers.isKnown([node, record.boot])) this.#records.byNode.delete(node)
       else if (peers.isAbsent(node)) Object.assign(record, { pull: null, isClear: false })
     }
     peers.cancelAbsent()
@@ -200,7 +175,7 @@ export class Claims {
     if (!this.#hasPulled || this.#isClosed) return
     const { directory, scheduler } = this.#deps.host.environment
     for (const peer of this.#deps.peers.others()) {
-      const { hasMet, sinceMs } = this.#recordOf(peer)
+      const { hasMet, sinceMs } = this.#records.of(peer)
       if (hasMet || this.#checking.has(peer[0])) continue
       if (scheduler.nowMs() - sinceMs >= (directory.firstContactDelayMs?.(peer[0]) ?? 0))
         void this.#check(peer)
@@ -226,7 +201,7 @@ export class Claims {
     const wasSettled = this.#held !== null || this.#sample !== null
     this.suspend()
     if (!wasSettled) return
-    const clear = peers.others(peers.candidates).filter((peer) => this.#recordOf(peer).isClear)
+    const clear = peers.others(peers.candidates).filter((peer) => this.#records.of(peer).isClear)
     const members = host.membership.members()
     this.#sample = [
       ...host.environment.random.shuffle(clear.map(([node]) => node)).slice(0, sampleSize),
@@ -294,7 +269,7 @@ export class Claims {
     } catch {
       // The next call of `checkNewPeers` asks again.
     }
-    const record = this.#records.get(peer[0])
+    const record = this.#records.byNode.get(peer[0])
     this.hasUncheckedPeers ||= record?.hasMet !== true
     this.#checking.delete(peer[0])
   }
@@ -318,9 +293,9 @@ export class Claims {
   }
 
   /** Two nodes that are in each other's view never own the same key, so the claims of such a peer need no turn either. */
-  #maySpare([node, boot]: Peer): boolean {
-    const record = this.#records.get(node)
-    if (record?.boot !== boot || !record.isClear) return false
+  #maySpare(peer: Peer): boolean {
+    const [node] = peer
+    if (this.#records.find(peer)?.isClear !== true) return false
     if (this.#held === null && (this.#sample?.includes(node) ?? true)) return false
     return this.#deps.peers.candidates.includes(node)
   }
@@ -395,9 +370,10 @@ export class Claims {
     claim.view = peers.candidates
     claim.spared = peers.holders.filter((node) => !asked.some(([one]) => one === node))
     for (const node of claim.spared)
-      if (claim.confirmed.has(node)) this.#recordOf(peers.processOf(node)).isClear = true
+      if (claim.confirmed.has(node)) this.#records.of(peers.processOf(node)).isClear = true
     claim.pulling = progress
-    for (const [node, record] of this.#records) record.isSelfClear &&= claim.view.includes(node)
+    for (const [node, record] of this.#records.byNode)
+      record.isSelfClear &&= claim.view.includes(node)
     this.#hasPulled = true
     // Wait for all, because no page may be in flight when the next claim starts.
     const pulls = await Promise.allSettled(asked.map((peer) => this.#pull(claim, peer, progress)))
@@ -407,21 +383,8 @@ export class Claims {
     this.#hold(claim.view)
     this.#sample = null
     this.#busy = progress.busy
-    this.#complete(claim)
+    this.#records.complete(claim)
     this.#isInDoubt = false
-  }
-
-  /** A spared peer has lost no key to the claim, so it must not take it for one that has left it out. */
-  #complete({ stamp, spared }: Claim): void {
-    if (this.#completed === stamp) return
-    for (const [node, record] of this.#records)
-      record.completed = spared.includes(node) ? (record.completed ?? this.#completed) : null
-    this.#completed = stamp
-  }
-
-  #completedFor([node, boot]: Peer): number {
-    const record = this.#records.get(node)
-    return (record?.boot === boot ? record.completed : null) ?? this.#completed
   }
 
   /** A peer that has gone since the pause may have used any key first. */
@@ -451,7 +414,7 @@ export class Claims {
       type: 'prepare',
       boot: this.#deps.host.environment.bootId,
       stamp,
-      completed: this.#completedFor(peer),
+      completed: this.#records.completedFor(peer),
     }
   }
 
@@ -501,7 +464,7 @@ export class Claims {
       takesPieces: true,
       ...(handover.isEmpty && { isClear: true }),
     }
-    if (pull.isClear && claim.view.includes(peer[0])) this.#recordOf(peer).isSelfClear = true
+    if (pull.isClear && claim.view.includes(peer[0])) this.#records.of(peer).isSelfClear = true
     const pace = new PullPace(host.environment.scheduler)
     let stored = 0
     for (let pages = 0; !claim.isVoid; pages++) {
@@ -521,7 +484,7 @@ export class Claims {
       stored = await handover.take(peer[0], page, () => !claim.isVoid)
       progress.received(peer[0], wanted ?? [], page)
       if (peers.isKnown(peer) && !peers.isAbsent(peer[0]))
-        this.#recordOf(peer).isClear = page.isLast && page.isClear === true
+        this.#records.of(peer).isClear = page.isLast && page.isClear === true
       if (page.isLast) return
       this.#deps.claimed()
       const pauseMs = pages < shortPullPages ? 0 : pace.pauseMs(progress.wantedFrom(peer[0]))
@@ -534,9 +497,10 @@ export class Claims {
     const reply = (answer: Permission['answer']): Permission => ({
       answer,
       boot: host.environment.bootId,
-      completed: this.#completedFor([from, boot]),
+      completed: this.#records.completedFor([from, boot]),
       peers: answer === 'granted' ? peers.others() : [],
-      ...(answer === 'granted' && this.#records.get(from)?.isSelfClear && { isClear: true }),
+      ...(answer === 'granted' &&
+        this.#records.find([from, boot])?.isSelfClear && { isClear: true }),
     })
     if (!this.#isHolder([from, boot]) || !peers.candidates.includes(from)) return reply('unknown')
     this.#clock = Math.max(this.#clock, stamp)
@@ -564,7 +528,7 @@ export class Claims {
       this.#held = null
       this.#sample = null
     } else if (this.#held?.includes(from) === false) this.#hold([...this.#held, from])
-    const record = this.#recordOf([from, boot])
+    const record = this.#records.of([from, boot])
     record.isClear = view.includes(this.#self) && (record.isClear || pull.isClear === true)
     if (record.pull?.stamp !== stamp) this.#deps.checkPeerView(view)
     const cursor = record.pull?.stamp === stamp ? record.pull.cursor : this.#deps.handover.cursor()
@@ -591,30 +555,11 @@ export class Claims {
 
   /** Resets this node if the peer has completed a claim without it, as happens in a partition. */
   #account(peer: Peer, completed: number, isMutual = true): void {
-    const record = this.#recordOf(peer)
+    const record = this.#records.of(peer)
     record.hasMet ||= isMutual
     if (completed <= record.seen) return
     record.seen = completed
     this.reset()
-  }
-
-  #recordOf([node, boot]: Peer): PeerRecord {
-    let record = this.#records.get(node)
-    if (record?.boot !== boot) {
-      const sinceMs = this.#deps.host.environment.scheduler.nowMs()
-      record = {
-        boot,
-        seen: 0,
-        hasMet: false,
-        sinceMs,
-        isClear: false,
-        isSelfClear: false,
-        completed: null,
-        pull: null,
-      }
-      this.#records.set(node, record)
-    }
-    return record
   }
 }
 

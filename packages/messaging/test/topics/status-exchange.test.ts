@@ -58,6 +58,7 @@ function setup() {
     isClosed: () => false,
     keepsMessages: () => false,
     discovered: vi.fn(),
+    turnCame: vi.fn(),
     skipped: vi.fn(),
     overlooked: vi.fn(),
     peersChanged: () => held.review(),
