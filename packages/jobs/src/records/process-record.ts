@@ -1,7 +1,7 @@
 import { afterCoarse, type MessageStore, type Scheduler, type TimerHandle } from '@nodosum/kernel'
 import { asciiJson, within } from '@nodosum/kernel/internal'
 
-/** By default, a process that is killed loses the changes of this interval. */
+/** A process that is killed loses the changes of this interval, or of the record's spacing. */
 export const saveIntervalMs = 2_000
 /** A shutdown waits no longer than this for a database that hangs. */
 const closeTimeoutMs = 1_000
@@ -22,28 +22,34 @@ export class ProcessRecord<Value> {
   readonly #dependencies: ProcessRecordDependencies
   readonly #id: string
   readonly #snapshot: Snapshot<Value>
-  readonly #intervalMs: number
+  readonly #spacingMs: number
+  #savedMs = Number.NEGATIVE_INFINITY
   #timer: TimerHandle | null = null
   #saving: Promise<void> | null = null
   #isChanged = false
   #isClosed = false
 
+  /** @param spacingMs the least time between two saves */
   constructor(
     kind: string,
     snapshot: Snapshot<Value>,
     dependencies: ProcessRecordDependencies,
-    intervalMs: number = saveIntervalMs,
+    spacingMs = 0,
   ) {
     this.#dependencies = dependencies
     this.#id = `${kind} ${dependencies.store.records.cluster}`
     this.#snapshot = snapshot
-    this.#intervalMs = intervalMs
+    this.#spacingMs = spacingMs
   }
 
   changed(): void {
     if (this.#isClosed) return
     this.#isChanged = true
-    this.#timer ??= afterCoarse(this.#dependencies.scheduler, this.#intervalMs, () => {
+    if (this.#timer !== null) return
+    const { scheduler } = this.#dependencies
+    const delayMs = Math.max(saveIntervalMs, this.#savedMs + this.#spacingMs - scheduler.nowMs())
+    this.#timer = afterCoarse(scheduler, delayMs, () => {
+      this.#savedMs = scheduler.nowMs()
       this.#saving = this.#save().then(() => {
         this.#timer = null
         if (this.#isChanged) this.changed()

@@ -47,8 +47,8 @@ export interface ActivitySnapshot {
   }[]
 }
 
-/** With a shorter interval, most jobs of a large and quiet cluster would cost a further write. */
-const saveIntervalMs = 10_000
+/** With less time between saves, most jobs of a large and quiet cluster would cost a further write. */
+const saveSpacingMs = 10_000
 /** The overview must load while the database hangs. It then shows what was read last. */
 const readTimeoutMs = 400
 
@@ -174,7 +174,7 @@ export class SavedActivity {
 
   constructor(activity: JobActivity, dependencies: ProcessRecordDependencies) {
     const snapshot = () => ({ value: activity.snapshot(), keepMs: windowMs })
-    this.#record = new ProcessRecord('activity', snapshot, dependencies, saveIntervalMs)
+    this.#record = new ProcessRecord('activity', snapshot, dependencies, saveSpacingMs)
     this.#scheduler = dependencies.scheduler
     activity.onChange = () => this.#record.changed()
   }

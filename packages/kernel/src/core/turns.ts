@@ -32,6 +32,8 @@ export function untilTurnMs(
 }
 
 const pollsPerCheck = 8
+/** A check that is overdue by this much waits for no further polls. */
+const overdueMaxMs = 30_000
 
 /**
  * Paces a check that follows a node's polls. Nodes that take turns poll rarely, so it also waits for a number of polls,
@@ -47,7 +49,7 @@ export class PolledCheck {
 
   /** Counts a poll, and returns whether the check is due. */
   polled(nowMs: number): boolean {
-    return ++this.#polls >= pollsPerCheck && nowMs >= this.#dueMs
+    return nowMs >= this.#dueMs + (++this.#polls >= pollsPerCheck ? 0 : overdueMaxMs)
   }
 
   /** @param isUrgent whether the next poll from then on is enough, as while there is a problem */
