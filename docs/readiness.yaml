@@ -46,7 +46,7 @@ signOff:
     share: 0.75
     note: The load tests ran on one machine.
   - condition: A load test has run at twice the expected production load.
-    note: Two or three servers get up to five times their measured capacity, but no cluster of 50 or more does. Run [the load test](production/load-test.md) at your own rate and cluster size.
+    note: Two or three servers get up to five times their measured capacity. A whole app on 50 processes has run for 10 s at 20 orders a second, twice the load of its benchmark, on one machine. Run [the load test](production/load-test.md) at your own rate and cluster size.
     needs: a cluster of production size
     rows: [7.4.2]
   - condition: The chaos tests pass for all common failures.
