@@ -56,7 +56,13 @@ export function wholeAppPage(all: readonly Run[]): string {
 }
 
 function tableOf(name: string, columns: readonly [Run, ...Run[]][]): string {
-  const runs = columns.flat()
+  // The caption names the code of the first column.
+  const runs = columns[0] as [Run, ...Run[]]
+  const headOf = ({ subject, version }: Run): string => {
+    const isOtherCode = subject === 'hubs' && version !== runs[0].version
+    const head = names[subject] ?? `commit ${version}`
+    return isOtherCode ? `${head}, at commit ${version.slice(0, 8)}` : head
+  }
   const { machine, traffic } = runs.findLast((run) => !run.machine.isClean) ?? (runs.at(-1) as Run)
   const medians = Object.entries(titles).flatMap(([figure, title = '']) => [
     [title, ...columns.map((own) => figureText(medianOf(own, figure as Figure)))],
@@ -67,7 +73,7 @@ function tableOf(name: string, columns: readonly [Run, ...Run[]][]): string {
     ...columns.map((own) => totalText(figuresOf(own, figure as Figure))),
   ])
   const table = markdownTable(
-    ['', ...columns.map(([{ subject, version }]) => names[subject] ?? `commit ${version}`)],
+    ['', ...columns.map(([run]) => headOf(run))],
     [['rounds', ...columns.map(roundsText)], ...medians, ...totals].filter((row) =>
       row.slice(1).some(Boolean),
     ),
