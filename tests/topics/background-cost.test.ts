@@ -21,7 +21,7 @@ test('a publisher that leaves costs each other node a few statuses, and no gap',
   await cluster.run(cluster.node('a').close())
   await cluster.advance(30_000)
   expect(statuses.mock.calls.length).toBeLessThanOrEqual(3 * nodes.length)
-  // By now the nodes have forgotten it, and must not hear of it again.
+  // By now the nodes have forgotten it, and must not be told of it again.
   await cluster.advance(600_000)
   await cluster.run(cluster.node('b').close())
   await cluster.advance(30_000)

@@ -241,7 +241,7 @@ export class Claims {
     const denial = request.type === 'pull' && this.#deps.peers.denial(from)
     if (denial) throw denial
     const own = this.#claim
-    // Such a claim is brief, and has not asked this peer for its turn.
+    // A claim that has spared this peer may not have asked it for its turn, so the pull waits for its end.
     if (
       request.type === 'pull' &&
       own?.spared.includes(from) &&

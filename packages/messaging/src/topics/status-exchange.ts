@@ -167,7 +167,7 @@ export class StatusExchange {
     peer.answeredVersion = this.self.version
     this.sync()
     const reply = { ...this.#statusFor(peer), knewAll }
-    // No request of this node may follow, and confirm the departures in this reply.
+    // This node may never send a request of its own, so nothing would confirm the departures in this reply.
     if (isFirst) peer.relayedRevision = this.#peers.revision
     return reply
   }
