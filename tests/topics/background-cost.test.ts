@@ -81,6 +81,19 @@ test.each([
   for (const { events } of heard) expect(events).toEqual([1, 2])
 })
 
+test('a first publish waits for each of its peers while they reply late', async () => {
+  const { cluster, a } = await start({ nodes, network: { delayMs: 150 } })
+  const heard: Listener[] = []
+  for (const id of nodes) heard.push(await listen(cluster, cluster.node(id)))
+  await cluster.advance(15_000)
+  const published = a.publish(chat.said, room, 1)
+  await cluster.advance(1_200)
+  expect(heard.filter(({ events }) => events.length > 0).length).toBeLessThanOrEqual(11)
+  await cluster.advance(2_500)
+  await cluster.run(published)
+  for (const { events } of heard) expect(events).toEqual([1])
+})
+
 test('a node that closes right after its first publish reaches every subscriber', async () => {
   const { cluster, a } = await start({ nodes, network: { delayMs: 5 } })
   const heard: Listener[] = []

@@ -4,10 +4,12 @@ import type { Peer } from './peer.ts'
 
 /** Up to this many peers, all go at once. */
 const allAtOnceMax = 8
-const runningMax = 3
 
-/** A peer that takes this long lets the next one go, because it may be paused. */
-const overdueMs = 200
+/** A peer that is overdue lets the next one go, because it may be paused. */
+const brisk = { runningMax: 3, overdueMs: 200 }
+
+/** While replies come late, the machines are busy, and to go on without them would only lengthen their queues. */
+const patient = { runningMax: 1, overdueMs: 1_000 }
 
 /**
  * Paces a node's first publish, which sends each peer a status, and a copy on a new lane. After a start, all nodes do so within
@@ -19,6 +21,7 @@ export class Introductions {
   readonly #onTurn: (peer: Peer) => void
   readonly #waiting = new Set<Peer>()
   readonly #running = new Map<Peer, TimerHandle>()
+  #pace = brisk
 
   /** @param onTurn is called when a peer no longer `isAwaitingTurn` */
   constructor(
@@ -32,6 +35,7 @@ export class Introductions {
 
   begin(peers: readonly Peer[]): void {
     if (peers.length <= allAtOnceMax) return
+    this.#pace = brisk
     for (const peer of this.#random.shuffle([...peers])) {
       peer.isAwaitingTurn = true
       this.#waiting.add(peer)
@@ -39,8 +43,9 @@ export class Introductions {
     this.#advance()
   }
 
-  /** Call it after each exchange with a peer. */
-  ended(peer: Peer): void {
+  /** Call it after each exchange with a peer. @param tookMs null if it has failed */
+  ended(peer: Peer, tookMs: number | null): void {
+    if (tookMs !== null) this.#pace = tookMs > brisk.overdueMs ? patient : brisk
     this.#running.get(peer)?.cancel()
     if (this.#running.delete(peer)) this.#advance()
   }
@@ -53,12 +58,13 @@ export class Introductions {
   }
 
   #advance(): void {
+    const { runningMax, overdueMs } = this.#pace
     for (const peer of this.#waiting) {
-      if (this.#running.size === runningMax) return
+      if (this.#running.size >= runningMax) return
       if (peer.isActive)
         this.#running.set(
           peer,
-          afterListening(this.#scheduler, overdueMs, () => this.ended(peer)),
+          afterListening(this.#scheduler, overdueMs, () => this.ended(peer, null)),
         )
       this.#release(peer)
     }

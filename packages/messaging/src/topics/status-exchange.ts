@@ -243,16 +243,18 @@ export class StatusExchange {
 
   async #syncWith(peer: Peer): Promise<void> {
     peer.isSyncing = true
+    const { scheduler, waits } = this.#deps.environment
     let retries = 0
     while (this.#isDue(peer)) {
+      const startMs = scheduler.nowMs()
       // Every failure has the same remedy. Health reports a peer that stays unconfirmed.
       const isDone = await this.#exchange(peer).catch(() => false)
-      this.#introductions.ended(peer)
+      this.#introductions.ended(peer, isDone ? scheduler.nowMs() - startMs : null)
       this.#events.peersChanged()
       this.#wake()
       if (isDone) continue
       if (this.#relay.told(peer, this.#peers.revision, false)) this.sync()
-      await this.#deps.environment.waits
+      await waits
         .pause(backoffMs(firstRetryMs, retryMaxMs, retries++), undefined)
         .catch(() => undefined)
     }
