@@ -178,3 +178,22 @@ it('fails only the job whose key the encoding lacks, and stores any header or er
   expect(letter?.failures.map(({ message }) => message)).toEqual(['Łódź 🙂', 'Łódź 🙂'])
   expect(new Set(envelopes)).toEqual(new Set(['Żuk 🙂']))
 })
+
+it.each([
+  ['does not check the schema again after the jobs have opened', true, false],
+  ['checks the schema in a process without jobs', false, true],
+])('a first lock %s', async (_, opensJobs, isChecked) => {
+  const { pool } = await server()
+  const texts: string[] = []
+  const query = (text: string, values: unknown[]) => {
+    texts.push(text)
+    return pool.query(text, values)
+  }
+  const source = postgresStore({ query }, { schema: `first_lock_${opensJobs}` })
+  if (opensJobs) await (await source.open({ cluster: 'shop' })).close()
+  texts.length = 0
+  const locks = source.openLocks?.({ cluster: 'shop', timeoutMs: 15_000 })
+  const claim = { name: 'report', id: 'a.1', holder: 'a', leaseMs: 1_000 }
+  expect(await locks?.acquire(claim)).toHaveProperty('token')
+  expect(texts.some((text) => text.includes('pg_class'))).toBe(isChecked)
+})

@@ -121,6 +121,8 @@ export function postgresStore(
   const refusal = options.migrate === false ? 'postgresStore has migrate: false' : undefined
   const prepare = (connection: PostgresConnection, terms: SchemaTerms = {}) =>
     requireSchema(client, connection, schema, { ...terms, refusal: terms.refusal ?? refusal })
+  /** The check of the schema is costly, and on a busy database it could outlast the short deadline of a first lock. */
+  let hasOpened = false
 
   async function open(scope: Scope, cluster: string): Promise<MessageStore> {
     const { transaction, skipsMigrations, isClient, logger } = scope
@@ -178,6 +180,7 @@ export function postgresStore(
         watch,
       })
       if (scope.skipsCount !== true) await store.count()
+      hasOpened ||= transaction === undefined
       return store
     } catch (error) {
       connection.abandon()
@@ -218,7 +221,7 @@ export function postgresStore(
         timeoutMs,
         queryTimeoutMs,
         prepare: async (connection) => {
-          await prepare(connection)
+          if (!hasOpened) await prepare(connection)
           // Under a mistyped name, a client's lock would exclude nobody.
           return !isClient || (await readAsClient(connection, { schema, cluster })).isKnown
         },
