@@ -189,11 +189,12 @@ it.each([
     texts.push(text)
     return pool.query(text, values)
   }
-  const source = postgresStore({ query }, { schema: `first_lock_${opensJobs}` })
+  await createPostgresTables(pool, { schema: 'first_lock' })
+  const source = postgresStore({ query }, { schema: 'first_lock' })
   if (opensJobs) await (await source.open({ cluster: 'shop' })).close()
   texts.length = 0
   const locks = source.openLocks?.({ cluster: 'shop', timeoutMs: 15_000 })
-  const claim = { name: 'report', id: 'a.1', holder: 'a', leaseMs: 1_000 }
+  const claim = { name: `report ${opensJobs}`, id: 'a.1', holder: 'a', leaseMs: 1_000 }
   expect(await locks?.acquire(claim)).toHaveProperty('token')
   expect(texts.some((text) => text.includes('pg_class'))).toBe(isChecked)
 })
