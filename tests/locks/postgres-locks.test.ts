@@ -108,6 +108,19 @@ it("acquires and renews a lock while the application's transaction has the whole
   await expect.poll(expiry, eventually).toBeGreaterThan(await expiry())
 })
 
+it('takes a lock although one statement outlasts the timeout, and fails if all do', async () => {
+  const { owner, start } = await setUp({ timeoutMs: 300 })
+  const node = await start()
+  await tokenOf(node)
+  await owner.query(`CREATE SEQUENCE inserts; GRANT USAGE ON inserts TO PUBLIC;
+    CREATE FUNCTION stall() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+      IF NEW.name = 'always' OR nextval('public.inserts') = 1 THEN PERFORM pg_sleep(60); END IF; RETURN NEW; END $$;
+    CREATE TRIGGER stall BEFORE INSERT ON nodosum.locks FOR EACH ROW EXECUTE FUNCTION stall()`)
+  await (await node.lock('once')).release()
+  expect(healthOf(node)?.status).toBe('ok')
+  await expect(node.lock('always')).rejects.toMatchObject({ code: 'ERR_NODOSUM_NO_QUORUM' })
+})
+
 it('names a database failure, and issues higher tokens after a restore', async () => {
   const { owner, start } = await setUp({ timeoutMs: 1_500 })
   const node = await start()

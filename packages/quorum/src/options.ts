@@ -24,7 +24,7 @@ export const quorumOptions: OptionTable<QuorumOptions> = defineOptions({
       min: 50,
       max: 60_000,
       description:
-        'How long to wait for a majority of the voters, or for the database that holds the locks. After that, calls fail with NO_QUORUM or QUORUM_UNKNOWN.',
+        'How long to wait for a majority of the voters, or for the database that holds the locks. After that, calls fail with NO_QUORUM or QUORUM_UNKNOWN. Taking a lock in the database gets a second attempt.',
       source: 'a node in a minority partition should get an error within 2 s',
     }),
     attemptMs: duration({

@@ -69,11 +69,13 @@ export class StoreBackend implements Backend {
 
   acquire(claim: LockClaim, isLikelyHeld?: boolean): Promise<TimedAttempt> {
     const { store, scheduler } = this.#dependencies
-    return this.#retry('write', async () => {
+    const acquire = async (): Promise<TimedAttempt> => {
       await this.#checkAllowed()
       const startMs = scheduler.nowMs()
       return { ...(await store.acquire(withMargin(claim), isLikelyHeld)), startMs }
-    })
+    }
+    // One slow statement takes the whole timeout, as on a new connection of a busy database. That is no outage.
+    return this.#retry('write', acquire, 2)
   }
 
   async renew(claim: LockClaim): Promise<boolean> {
@@ -173,7 +175,11 @@ export class StoreBackend implements Backend {
     }
   }
 
-  async #retry<Result>(access: Access, operation: () => Promise<Result>): Promise<Result> {
+  async #retry<Result>(
+    access: Access,
+    operation: () => Promise<Result>,
+    attemptsMin = 1,
+  ): Promise<Result> {
     const { options, scheduler, random } = this.#dependencies
     const deadlineMs = scheduler.nowMs() + options.timeoutMs
     this.isUsed = true
@@ -186,7 +192,8 @@ export class StoreBackend implements Backend {
       } catch (error) {
         if (isNodosumError(error, 'ERR_NODOSUM_SHUT_DOWN')) throw error
         if (isNodosumError(error, 'ERR_NODOSUM_CONFIG_INVALID')) throw error
-        if (scheduler.nowMs() >= deadlineMs) throw this.#recordFailure(error, access)
+        if (attempt >= attemptsMin && scheduler.nowMs() >= deadlineMs)
+          throw this.#recordFailure(error, access)
         await sleep(scheduler, fullJitter({ ...backoff, attempt }, random))
       }
     }
