@@ -123,6 +123,21 @@ describe.each(['job client', 'client node'])('a %s', (kind) => {
     }
   })
 
+  it.each(Object.keys(ways))(
+    'stores an event with an id once, with its added subscribers, %s',
+    async (way) => {
+      const { pool, emitter, methods, deploy } = await open(older, older)
+      await deploy(newer)
+      letMinutePass()
+      const emit = (transaction?: pg.PoolClient) =>
+        emitter.emit(placed, 1, { id: '4711', transaction })
+      const first = await (way === 'alone' ? emit() : inTransaction(pool, emit))
+      expect(await methods(Promise.resolve(first))).toEqual(['invoice', 'award'])
+      expect(await emit()).toEqual(first.map((one) => ({ ...one, status: 'kept' })))
+      expect((await emitter.jobs.ofEvent(placed, '4711'))?.jobs).toHaveLength(2)
+    },
+  )
+
   it('reaches only one name of a subscriber that was added and then renamed', async () => {
     const { pool, emitter, methods, deploy } = await open(older, [])
     await deploy([renamed])

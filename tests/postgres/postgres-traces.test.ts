@@ -3,7 +3,7 @@ import { createRequire } from 'node:module'
 import { SpanStatusCode, trace } from '@opentelemetry/api'
 import { PgInstrumentation } from '@opentelemetry/instrumentation-pg'
 import { InMemorySpanExporter } from '@opentelemetry/sdk-trace'
-import { contract, job } from 'nodosum'
+import { contract, event, job } from 'nodosum'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { z } from 'zod'
 import { postgresStore } from '../../packages/store/src/index.ts'
@@ -90,6 +90,24 @@ it("keeps the statements of the caller's transaction and of the handler in the t
   expect(new Set(exporter.getFinishedSpans().map((span) => span.spanContext().traceId))).toEqual(
     new Set([traceId]),
   )
+})
+
+it("names the event in the spans of a subscriber's job, and not its id", async () => {
+  const placed = event('orders.placed', { payload: z.string() })
+  const billing = contract('billing', { invoice: job({ on: placed }) })
+  const node = await startNode({
+    ...{ cluster: 'events', profile: 'development', developmentDirectory: scratch() },
+    store: postgresStore((await server()).pool),
+    subscribers: [billing],
+    applications: [billing.implement({ invoice: () => undefined })],
+  })
+  await node.emit(placed, 'tea', { id: 'order-4711' })
+  await expect.poll(names, eventually).toContain('process billing/invoice')
+  const all = exporter.getFinishedSpans().filter(({ name }) => name.endsWith('billing/invoice'))
+  expect(all.map(({ attributes }) => attributes['nodosum.event.name'])).toEqual(
+    Array(2).fill(placed.name),
+  )
+  expect(JSON.stringify(all.map(({ attributes }) => attributes))).not.toContain('order-4711')
 })
 
 it('records the exception of a failed job, and no error for a postponed one', async () => {

@@ -3,7 +3,7 @@ import { Inject, Logger, Module, Scope, type Type, ValidationPipe } from '@nestj
 import { Test } from '@nestjs/testing'
 import { Transform } from 'class-transformer'
 import { IsInt, IsString } from 'class-validator'
-import { contract, event, job } from 'nodosum'
+import { contract, event, type JobContext, job } from 'nodosum'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { dto, NodosumModule, NodosumNode, Process, Processor, Subscribe } from '../src/nestjs.ts'
 import { method, realNode, start, testing } from './nest-apps.ts'
@@ -100,6 +100,33 @@ it('lets a handler pass its DTO on as an event, and closes without a warning', a
   await app.close()
   expect(seen).toEqual(['billing: order of tea'])
   expect(warn).not.toHaveBeenCalled()
+})
+
+it('lets a subscriber await children with DTOs, once for an event with an id', async () => {
+  const shop = contract('shop', {
+    react: job({ on: placed }),
+    pack: job({ payload: dto(Order), result: dto(Order) }),
+  })
+  const seen: string[] = []
+  class Packing {
+    async react(order: Order, { children }: JobContext): Promise<void> {
+      for (const packed of await children('pack', shop.pack, () => [order]))
+        seen.push(packed.label())
+    }
+    pack({ sku }: Order) {
+      return { sku: `packed ${sku}` }
+    }
+  }
+  Process(shop.react)(...method(Packing, 'react'))
+  Process(shop.pack)(...method(Packing, 'pack'))
+  Processor(shop, { scope: Scope.REQUEST })(Packing)
+  const imports = [NodosumModule.forTesting({ subscribers: [shop] })]
+  const node = await start(Test.createTestingModule({ imports, providers: [Packing] }))
+  for (const sku of ['tea', 'repeat']) await node.emit(placed, { sku }, { id: '4711' })
+  await expect
+    .poll(() => node.jobs.ofEvent(placed, '4711'))
+    .toMatchObject({ jobs: [{ state: 'completed' }] })
+  expect(seen).toEqual(['order of packed tea'])
 })
 
 it('rejects an invalid DTO, and an instance that its class would convert again', async () => {

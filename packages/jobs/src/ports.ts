@@ -31,6 +31,8 @@ export interface Envelope {
   readonly runHistory?: RunHistory | undefined
   /** The handler of an earlier job with the same own id has enqueued this one. @internal */
   readonly isNextRun?: boolean | undefined
+  /** Set on a child that was retried as a dead letter, and therefore runs even after its parent has gone. @internal */
+  readonly isRevived?: boolean | undefined
   /** Earliest delivery time, in milliseconds since the Unix epoch. */
   readonly notBeforeMs?: number | undefined
   /** The first and the longest backoff. Defaults: 100 ms, and `redeliveryMaxMs` from the options. */

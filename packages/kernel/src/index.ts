@@ -1,6 +1,7 @@
 export type { Audit } from './contracts/audit.ts'
 export type { ControlCaller } from './contracts/control-access.ts'
 export type { ControlChannel } from './contracts/control-channel.ts'
+export type { ChildState, Families, FamilyRecord } from './contracts/families.ts'
 export type { DeclaredLocals, HandlerLocals } from './contracts/handler-locals.ts'
 export type { HealthCheck, HealthProblem } from './contracts/health.ts'
 export type {

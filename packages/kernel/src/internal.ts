@@ -18,6 +18,7 @@ export {
 export type { ControlAccess, ControlAction } from './contracts/control-access.ts'
 export { isTransient, schedulePrefix } from './contracts/coordination.ts'
 export { packFailure, unpackFailure } from './contracts/failure-text.ts'
+export { childIdOf, familyKeyIn } from './contracts/families.ts'
 export type {
   DrainStep,
   Guest,
@@ -32,7 +33,10 @@ export { copyExpiresInMs, neverExpiresInMs, shownExpiry } from './contracts/job-
 export type { JobTerms } from './contracts/job-terms.ts'
 export type {
   BulkOptions,
+  ChildrenReport,
+  EventReport,
   Job,
+  JobCause,
   JobData,
   JobLabels,
   JobMethod,

@@ -37,6 +37,7 @@ import { Successors } from '../enqueue/successors.ts'
 import { type AbortCause, abortCauseError, timeoutMessage } from './abort-causes.ts'
 import { AttemptOutputs, type OutputDependencies } from './attempt-outputs.ts'
 import { DrainNotice } from './drain-notice.ts'
+import type { Parent } from './job-children.ts'
 import { interruptionError } from './job-frames.ts'
 import { JobSteps } from './job-steps.ts'
 import type { WorkerDrain } from './worker-drain.ts'
@@ -342,7 +343,7 @@ export class Attempt implements ArrivedJob {
     return signal
   }
 
-  postpone(delayMs: number): never {
+  postpone(delayMs: number, awaitsChildren?: true): never {
     if (typeof delayMs !== 'number' || !(delayMs <= yearMs))
       throw invalid(
         `context.postpone(delayMs) takes a number of milliseconds up to a year, not ${described(delayMs)}`,
@@ -360,7 +361,11 @@ export class Attempt implements ArrivedJob {
       ? { expectedDurationMs, progress, steps: this.#steps?.finishedHash }
       : {}
     throw this.#move(
-      this.#postponed('requested', Math.max(0, delayMs), { ...marks, isRequested: true }),
+      this.#postponed('requested', Math.max(0, delayMs), {
+        ...marks,
+        isRequested: true,
+        awaitsChildren,
+      }),
     )
   }
 
@@ -373,6 +378,18 @@ export class Attempt implements ArrivedJob {
     })
     if (this.#isFinal && this.#steps.learntOfEnd === 'never') this.#steps.learntOfEnd = 'before'
     return this.#steps.run(...step)
+  }
+
+  get asParent(): Parent {
+    const { store, codec, scheduler } = this.#dependencies
+    return {
+      ...{ id: this.id, store: store(), codec, scheduler, signal: this.#signal },
+      step: this.step.bind(this) as Parent['step'],
+      sleep: (delayMs) => {
+        // The delay that the handler has asked for may be shorter.
+        throw this.#postponement ?? this.postpone(delayMs, true)
+      },
+    }
   }
 
   progress(value: unknown): void {

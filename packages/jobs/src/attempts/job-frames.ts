@@ -179,7 +179,7 @@ function parseRun(text: unknown): Pick<Interruption & { kind: 'postponed' }, 'wh
   if (typeof text !== 'string') return { why: 'key-busy' }
   const run = Object.fromEntries(
     Object.entries(parseRecord(text)).filter(([name, value]) =>
-      name === 'isRequested' ? value === true : Number.isFinite(value),
+      name === 'isRequested' || name === 'awaitsChildren' ? value === true : Number.isFinite(value),
     ),
   )
   return { why: run.isRequested ? 'requested' : 'drain', run }

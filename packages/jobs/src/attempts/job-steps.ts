@@ -20,6 +20,7 @@ import {
   transactionOptions,
   withBoundTransaction,
 } from '@nodosum/messaging/internal'
+import { stepNameOf, stepRecordOf } from '../records/job-ids.ts'
 import { recordGraceMs } from '../records/job-status.ts'
 import { decodeValue, encodeValue, unstorable } from '../records/job-values.ts'
 import { decodeErrors, describeError, encodeErrors, restoreError } from '../records/step-error.ts'
@@ -30,7 +31,6 @@ import { StepFailures } from './step-failures.ts'
 
 const call = 'context.step(name, run, options)'
 const resultOf = 'the result of step '
-const stepPrefix = 'step '
 const retryDelayMs = 500
 const stepsMax = 10_000
 /** How long a handler's other branches may do without a step, while a new step waits for them to reach the run's goal. */
@@ -232,7 +232,7 @@ export class JobSteps {
   async #begun(transaction: DatabaseClient | undefined): Promise<string[]> {
     const read = (): Promise<readonly string[]> => this.#shared.begunSteps(this.#id, transaction)
     const records = await this.#persist(read, transaction)
-    return records.map((record) => decodeURIComponent(record.slice(stepPrefix.length)))
+    return records.map(stepNameOf)
   }
 
   async #loadPath(transaction: DatabaseClient | undefined): Promise<void> {
@@ -388,7 +388,7 @@ export class JobSteps {
   #recordOf(name: string): Omit<JobRecord, 'value'> {
     return {
       id: this.#id,
-      name: stepPrefix + encodeURIComponent(name.toWellFormed()),
+      name: stepRecordOf(name),
       expiresMs: Math.ceil(this.#dependencies.scheduler.wallMs()) + recordGraceMs,
     }
   }
@@ -404,19 +404,26 @@ export class JobSteps {
     }, transaction)
   }
 
-  /** An outage must not fail the attempt, or repeat a step that has run. Only its owner can retry a transaction. */
-  async #persist<Result>(write: () => Promise<Result>, transaction: unknown): Promise<Result> {
-    const { scheduler, signal } = this.#dependencies
-    for (;;) {
-      try {
-        return await write()
-      } catch (error) {
-        const isOutage =
-          isNodosumError(error, 'ERR_NODOSUM_STORE_FAILED') && error.class !== 'permanent'
-        if (!isOutage || transaction !== undefined || signal.aborted) throw error
-      }
-      await sleep(scheduler, retryDelayMs, signal)
+  /** Only its owner can retry a transaction. */
+  #persist<Result>(write: () => Promise<Result>, transaction: unknown): Promise<Result> {
+    return transaction === undefined ? throughOutages(this.#dependencies, write) : write()
+  }
+}
+
+/** An outage of the store must not fail the attempt, or repeat a step that has run. */
+export async function throughOutages<Result>(
+  { scheduler, signal }: Pick<JobStepsDependencies, 'scheduler' | 'signal'>,
+  run: () => Promise<Result>,
+): Promise<Result> {
+  for (;;) {
+    try {
+      return await run()
+    } catch (error) {
+      const isOutage =
+        isNodosumError(error, 'ERR_NODOSUM_STORE_FAILED') && error.class !== 'permanent'
+      if (!isOutage || signal.aborted) throw error
     }
+    await sleep(scheduler, retryDelayMs, signal)
   }
 }
 

@@ -1,10 +1,15 @@
 import type { StoredMessage } from '@nodosum/kernel'
+import { familyKeyIn } from '@nodosum/kernel/internal'
 import type { DeliveryFailure, Envelope, OutboxDependencies } from '../ports.ts'
 import { groupLimitOf } from '../records/group-limit.ts'
+import { finishedStatus, jobOf } from '../records/job-status.ts'
+import { outcomeRecord } from '../records/kept-job.ts'
 import { afterPostponement, withStart } from '../records/run-history.ts'
+import type { JobFeatures } from '../records/stored-call.ts'
 import type { PostponedJobs } from '../stats/postponed-jobs.ts'
 import { AttemptStarts } from './attempt-starts.ts'
 import { type Claim, isAttempt } from './claim-queue.ts'
+import { ClaimedChildren } from './claimed-children.ts'
 import type { Completer, CompleterDependencies } from './completer.ts'
 import { done, type Ending } from './ending.ts'
 import type { KeptAttempt, Recorder } from './recorder.ts'
@@ -50,6 +55,8 @@ export class Executor<Call extends Envelope> {
   readonly returning: Set<Promise<void>> = new Set()
   readonly #dependencies: ExecutorDependencies<Call>
   readonly #rescuer: Rescuer<Call>
+  /** Null with a local store. */
+  readonly #children: ClaimedChildren | null
   /** Consecutive jobs mostly have the same envelope (benchmark `sqlite-jobs`). */
   #parsed: { readonly envelope: string; readonly call: Call | null } | null = null
 
@@ -57,11 +64,23 @@ export class Executor<Call extends Envelope> {
     this.#dependencies = dependencies
     this.starts = new AttemptStarts(this.running, dependencies)
     this.#rescuer = new Rescuer({ ...dependencies, starts: this.starts, running: this.running })
+    const {
+      store: { shared },
+      completer,
+    } = dependencies
+    const callOf = completer.callOf.bind(completer)
+    this.#children = shared && new ClaimedChildren({ ...dependencies, shared, callOf })
   }
 
   /** Resolves when the message is settled. Never rejects. */
   dispatch(message: StoredMessage, claim: Claim): Promise<void> {
-    const { state, poller, completer, deliver } = this.#dependencies
+    const [key, settled] = [familyKeyIn(message.id), this.#dispatch(message, claim)]
+    return (key && this.#children?.hold(key, settled)) || settled
+  }
+
+  /** @param isWanted whether the job's ancestors are still there, if they have been looked up */
+  #dispatch(message: StoredMessage, claim: Claim, isWanted?: boolean): Promise<void> {
+    const { state, lease, poller, completer, deliver } = this.#dependencies
     let work: Promise<unknown>
     try {
       const { envelope, application, attempts } = message
@@ -75,6 +94,13 @@ export class Executor<Call extends Envelope> {
       if (!affordsCrash(message.failures, attempts - 1, call))
         poller.claimer(application).forbidPrefetch(claim.route.text)
       if (this.#mayStart(message, call, claim)) {
+        const wanted = isWanted ?? this.#children?.isWanted(call) ?? true
+        if (wanted instanceof Promise)
+          return lease.renewDuring(message, wanted).then((is) => this.#dispatch(message, claim, is))
+        if (!wanted) {
+          claim.slot?.release()
+          return this.#cancelOrphan(message, call).catch(state.reportError)
+        }
         const start = (): Promise<unknown> => deliver(message, call, claim.slot)
         return this.#run(message, call, claim, start).catch(state.reportError)
       }
@@ -227,6 +253,21 @@ export class Executor<Call extends Envelope> {
     completer.ended(message, call, (await completer.ack(message, call)) ? outcome : undefined)
   }
 
+  async #cancelOrphan(message: StoredMessage, call: Call): Promise<void> {
+    const { store, state, self, nowMs } = this.#dependencies
+    const stored = {
+      ...message,
+      attempts: message.attempts - 1,
+      payloadBytes: message.payload.length,
+    }
+    const job = jobOf({ ...stored, state: 'waiting', runAtMs: 0 }, call, self)
+    const status = finishedStatus(job, call.features as JobFeatures, 'cancelled', nowMs())
+    await state.persist(() =>
+      store.records.write(outcomeRecord(status, call, message.payload), false),
+    )
+    await this.#discardStopped(message, call)
+  }
+
   async #discardStopped(message: StoredMessage, call: Call): Promise<void> {
     const { completer } = this.#dependencies
     await completer.ack(message, call)
@@ -269,7 +310,8 @@ export class Executor<Call extends Envelope> {
     const [{ message }, atMs] = [attempt, nowMs()]
     const call = run ? this.startedCall(attempt, given) : given
     const runHistory = call.runHistory && afterPostponement(call.runHistory, run ?? {}, atMs)
-    const next = { ...call, runHistory }
+    const awaitsChildren = run?.awaitsChildren
+    const next = { ...call, runHistory: runHistory && { ...runHistory, awaitsChildren } }
     // An attempt that continues on another worker keeps its place in the queue.
     if (why !== 'requested') await completer.postpone(message, next, delayMs, why === 'key-busy')
     else {

@@ -8,7 +8,7 @@ type Engine = Pick<CompleterDependencies<never>, 'state' | 'lease' | 'poller'>
 export function expectRow(
   { state, lease, poller }: Engine,
   given: JobRow,
-  { call, isAwaited, isOfEvent }: NewJob,
+  { call, isAwaited, isOfEvent, family }: NewJob,
   transaction: DatabaseClient | undefined,
 ): ExpectedRow {
   const { application, payload, dueMs, placement } = given
@@ -19,7 +19,9 @@ export function expectRow(
   const isReady = dueMs === 0 && transaction === undefined
   const isUrgent = lease.isShared && isAwaited === true
   const isFree = orderingKey === undefined && groupLimit === undefined
-  const mayStart = isReady && isFree && (poller.hasPolled || isUrgent)
+  // An earlier run may have stored a child under the same id.
+  const isChild = family !== undefined && !isOfEvent
+  const mayStart = isReady && isFree && !isChild && (poller.hasPolled || isUrgent)
   const claim = mayStart ? claimer.tryClaimNew(route, payload.length, isUrgent) : null
   // A sender that exits right after the call must not cost a job its only attempt.
   const mayOffer = mayStart && claim === null && !isFragile && lease.isShared
@@ -34,12 +36,16 @@ export function expectRow(
   const isCounted = isReady && !lease.isShared
   if (isCounted && claim === null) claimer.wake(route, 1, { priority })
   const { shortClaims } = claimer
+  const dropped = (): void => {
+    if (claim !== null) claimer.stored(row, claim, false)
+    offer?.end(row)
+  }
   return {
     row: offer ? { ...row, claimOffer: offer } : row,
+    dropped,
     failed: (error) => {
       state.recordError(error)
-      if (claim !== null) claimer.stored(row, claim, false)
-      offer?.end(row)
+      dropped()
     },
     stored: (position, status) => {
       row.position = position

@@ -24,7 +24,8 @@ import {
   type TransactionBinder,
   withBoundTransaction,
 } from '@nodosum/messaging/internal'
-import type { StoredCall } from '../records/stored-call.ts'
+import { type EventJob, eventFamily, withCause } from '../records/families.ts'
+import type { JobFeatures, StoredCall } from '../records/stored-call.ts'
 import { enqueueMany, enqueueManyCall } from './enqueue-many.ts'
 import { type ClientEvent, storeClientEvent } from './event-subscribers.ts'
 import {
@@ -37,7 +38,7 @@ import {
 } from './new-job.ts'
 
 const emitCall = 'emit(event, payload, options)'
-const emitNames = ['transaction', 'orderingKey', 'group', 'headers', 'correlationId']
+const emitNames = ['id', 'transaction', 'orderingKey', 'group', 'headers', 'correlationId']
 const emitOptions: CallOptions = new Map(
   [...enqueueOptions].filter(([name]) => emitNames.includes(name)),
 )
@@ -122,17 +123,10 @@ export function enqueueCalls(producer: Producer): EnqueueCalls {
     }
     checkJobOptions(emitCall, given, emitOptions)
     const own = subscribers.of(event)
-    const store = (options: EmitOptions): Promise<Enqueued[]> =>
+    const store = ({ id, ...options }: EmitOptions): Promise<Enqueued[]> =>
       withPayload(event, payload, async (encoded) => {
         const { transaction } = options
-        const storeFor: ClientEvent['store'] = async (methods, digest) => {
-          const jobs = methods.map((method) => {
-            const job = contractJob(producer, emitCall, method, encoded, options)
-            const call = digest === undefined ? job.call : { ...job.call, subscribers: digest }
-            return { ...job, call, isOfEvent: true }
-          })
-          return jobs.length === 0 ? [] : await producer.store(jobs, transaction)
-        }
+        const storeFor = eventStore(producer, event, encoded, options, id?.toWellFormed())
         if (serversStore === null) return await storeFor(own)
         const emitted = { event, subscribers, transaction, logger, store: storeFor }
         return await storeClientEvent(emitted, serversStore(transaction))
@@ -163,6 +157,33 @@ export function enqueueCalls(producer: Producer): EnqueueCalls {
             ),
         }
       }),
+  }
+}
+
+/** Returns the function that stores the jobs of one `emit`. A client may call it again, for further subscribers. */
+function eventStore(
+  producer: Producer,
+  event: EventDefinition,
+  payload: EncodedPayload,
+  options: CheckedOptions,
+  id: string | undefined,
+): ClientEvent['store'] {
+  const cause = { event: event.name, id }
+  const earlier: EventJob[] = []
+  let isRepeat = false
+  return async (methods, subscribers) => {
+    if (methods.length === 0 || isRepeat) return []
+    const family = id === undefined ? undefined : eventFamily(event, id, methods, [...earlier])
+    const jobs = methods.map((method) => {
+      const job = contractJob(producer, emitCall, method, payload, options)
+      const features = withCause(job.call.features as JobFeatures, cause, family && event.keepMs)
+      return { ...job, call: { ...job.call, features, subscribers }, isOfEvent: true, family }
+    })
+    const stored = await producer.store(jobs, options.transaction)
+    isRepeat = stored[0]?.status === 'kept'
+    for (const [at, { application, name }] of family && !isRepeat ? methods.entries() : [])
+      earlier.push([application, name, (stored[at] as Enqueued).messageId])
+    return stored
   }
 }
 

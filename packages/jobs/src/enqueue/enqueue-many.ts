@@ -43,10 +43,7 @@ export async function enqueueMany(
 ): Promise<Enqueued[]> {
   checkMethod(enqueueManyCall, 'message', method)
   if (!Array.isArray(payloads)) throw invalid(`${enqueueManyCall}: payloads must be an array`)
-  if (!isObject(options)) throw invalid(`${enqueueManyCall}: options must be an object`)
-  const { each, ...given } = copiedOptions(options)
-  if (each !== undefined && typeof each !== 'function')
-    throw invalid(`${enqueueManyCall}: each must be a function`)
+  const { each, given } = splitOptions(enqueueManyCall, options)
   for (const name of ['id', 'idempotencyKey'] as const) {
     if ((given as EnqueueOptions)[name] !== undefined)
       throw invalid(`${enqueueManyCall}: jobs cannot share one ${name}; return it from each`)
@@ -59,14 +56,9 @@ export async function enqueueMany(
     const owns: (EnqueueOptions | undefined)[] = []
     const prepareAt = async (index: number): Promise<Job> => {
       try {
-        const own: EnqueueOptions =
-          each === undefined ? {} : (owns[index] ?? each(all[index] as never, index))
-        // A promise is refused below, whatever its outcome.
-        catchRejection(own, () => undefined)
-        if (!isObject(own) || 'transaction' in own || 'then' in own)
-          throw invalid(`${enqueueManyCall}: each must return options, without transaction`)
-        if (each !== undefined) owns[index] = copiedOptions(own)
-        const merged = copiedOptions({ ...shared, ...own })
+        if (each !== undefined)
+          owns[index] ??= ownOptionsOf(enqueueManyCall, each, all[index], index)
+        const merged = copiedOptions({ ...shared, ...owns[index] })
         const { id, orderingKey } = merged
         return { ...(await prepare(all[index], merged)), id, orderingKey }
       } catch (error) {
@@ -103,6 +95,35 @@ export async function enqueueMany(
     }
     return enqueued
   })
+}
+
+type Each = NonNullable<EnqueueManyOptions<never>['each']>
+
+/** @throws `CONFIG_INVALID` */
+export function splitOptions(
+  call: string,
+  options: EnqueueManyOptions<never>,
+): { readonly each: Each | undefined; readonly given: Omit<EnqueueManyOptions, 'each'> } {
+  if (!isObject(options)) throw invalid(`${call}: options must be an object`)
+  const { each, ...given } = copiedOptions(options)
+  if (each !== undefined && typeof each !== 'function')
+    throw invalid(`${call}: each must be a function`)
+  return { each, given }
+}
+
+/** Returns a copy of what `each` says for one job. @throws `CONFIG_INVALID` */
+export function ownOptionsOf(
+  call: string,
+  each: Each,
+  payload: unknown,
+  index: number,
+): EnqueueOptions {
+  const own: EnqueueOptions = each(payload as never, index)
+  // A promise is refused below, whatever its outcome.
+  catchRejection(own, () => undefined)
+  if (!isObject(own) || 'transaction' in own || 'then' in own)
+    throw invalid(`${call}: each must return options, without transaction`)
+  return copiedOptions(own)
 }
 
 function isAmbiguous(error: unknown): boolean {

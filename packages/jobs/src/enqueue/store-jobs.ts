@@ -9,6 +9,7 @@ import type {
 } from '@nodosum/kernel'
 import type { Enqueued } from '@nodosum/messaging'
 import type { Envelope } from '../ports.ts'
+import type { Family } from '../records/families.ts'
 import { groupLimitOf } from '../records/group-limit.ts'
 import { messageIdWith, uniqueKeyIn, uniqueKeyOf } from '../records/job-ids.ts'
 import { recordGraceMs } from '../records/job-status.ts'
@@ -27,6 +28,8 @@ export interface NewJob<Call extends Envelope = Envelope> {
   readonly replaces?: boolean | undefined
   /** The job is stored together with the others of its event, all or none. */
   readonly isOfEvent?: boolean | undefined
+  /** The job is stored together with the others of its family, and only once. */
+  readonly family?: Family | undefined
   /** A delayed job takes its ordering key only when it is due, so that it holds up no other until then. */
   readonly isOrderedWhenDue?: boolean | undefined
   /** See `MessageToStore.isReplacement`. */
@@ -44,6 +47,8 @@ export interface ExpectedRow {
   readonly row: JobRow
   stored(position: number, status: Enqueued['status']): void
   failed(error: unknown): void
+  /** Its family was stored before. */
+  dropped(): void
 }
 
 /** What differs between the processes that write to a store. */
@@ -66,8 +71,8 @@ interface WriteTerms {
 }
 
 /**
- * Checks jobs against their store, builds their rows and writes them. Several jobs are those of one event, or come
- * with `write`. It awaits nothing before the write, so that the rows reach a transaction before the caller's COMMIT.
+ * Checks jobs against their store, builds their rows and writes them. Several jobs are those of one event or family, or
+ * come with `write`. It awaits nothing before the write, so that the rows reach a transaction before the caller's COMMIT.
  *
  * @throws `CONFIG_INVALID` if the store cannot keep a job's promises, and the errors of the store
  */
@@ -90,9 +95,15 @@ export async function storeJobs<Call extends Envelope>(
   const [ownId, client] = [job?.call.features?.id, transaction as SqlClient | undefined]
   let positions: readonly number[] = []
   let unique: Pick<Enqueued, 'id' | 'status'> | undefined
+  let earlier: readonly string[] | undefined
   try {
     if (write !== undefined) await write(rows)
-    else if (job.isOfEvent) positions = await store.appendAll(rows, client)
+    else if (job.family) {
+      const record = job.family.recordOf(rows, store.records.cluster, writer.newId())
+      const stays = await (store.shared as SharedJobs).families.append(record, rows, transaction)
+      if (typeof stays === 'string') earlier = job.family.idsIn(stays)
+      else positions = stays
+    } else if (job.isOfEvent) positions = await store.appendAll(rows, client)
     else if (ownId === undefined) positions = [await store.append(row, client)]
     else
       unique = await (store.shared as SharedJobs).appendUnique(
@@ -103,6 +114,10 @@ export async function storeJobs<Call extends Envelope>(
   } catch (error) {
     for (const one of expected ?? []) one.failed(error)
     throw error
+  }
+  if (earlier !== undefined) {
+    for (const one of expected ?? []) one.dropped()
+    return earlier.map((messageId) => ({ id: messageId, messageId, status: 'kept' }))
   }
   const status = unique?.status ?? 'added'
   if (status !== 'kept')
@@ -115,7 +130,8 @@ export async function storeJobs<Call extends Envelope>(
   })
 }
 
-function checkJob(store: MessageStore, { call }: NewJob): void {
+function checkJob(store: MessageStore, { call, family }: NewJob): void {
+  if (family !== undefined) requireShared(store, 'emit(…, { id })')
   if (call.features?.id !== undefined) requireShared(store, 'enqueue(…, { id })')
   if (call.orderingKey !== undefined) requireShared(store, 'orderingKey')
   if (groupLimitOf(call)) requireShared(store, 'groupConcurrencyMax')

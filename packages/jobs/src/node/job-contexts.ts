@@ -6,25 +6,26 @@ import {
   type Origin,
 } from '@nodosum/messaging/internal'
 import type { Attempt } from '../attempts/attempt.ts'
+import { awaitChildren } from '../attempts/job-children.ts'
 import type { NodeJobs } from './node-jobs.ts'
 
 /** The context of a job's handler. It is a view of the job's `Attempt`. */
 export class AttemptContext extends HandlerContext {
   readonly #attempt: Attempt
-  readonly #running: NodeJobs['running']
+  readonly #jobs: NodeJobs
 
   constructor(
     origin: Origin,
     sequence: number,
     envelope: Envelope,
     holder: Session,
-    running: NodeJobs['running'],
+    jobs: NodeJobs,
   ) {
     super(origin, sequence, envelope, null)
     const { method, attempt: number, job: terms } = envelope
     const { application } = origin
-    this.#running = running
-    this.#attempt = running.create({
+    this.#jobs = jobs
+    this.#attempt = jobs.running.create({
       id: this.messageId,
       application,
       method,
@@ -37,6 +38,10 @@ export class AttemptContext extends HandlerContext {
   /** It is static, so that handlers do not see it on their context. */
   static attemptOf(context: AttemptContext): Attempt {
     return context.#attempt
+  }
+
+  static producerOf(context: AttemptContext): NodeJobs['producer'] {
+    return context.#jobs.producer
   }
 
   override get signal(): AbortSignal {
@@ -57,7 +62,7 @@ export class AttemptContext extends HandlerContext {
 
   /** A job that does not outlive its session will be delivered again, however that has ended. */
   override sessionEnded(isAborted: boolean): void {
-    if ((isAborted || this.isDurable) && !this.#running.outlivesSession(this.messageId))
+    if ((isAborted || this.isDurable) && !this.#jobs.running.outlivesSession(this.messageId))
       this.abandon()
   }
 }
@@ -70,6 +75,16 @@ export class JobRun extends AttemptContext implements JobAttempt {
   readonly step = ((...step: Parameters<Attempt['step']>) =>
     this.#attempt.step(...step)) as JobContext['step']
   readonly progress: JobContext['progress'] = (value) => this.#attempt.progress(value)
+
+  get children(): JobContext['children'] {
+    return ((...call: Parameters<JobContext['children']>) =>
+      awaitChildren(
+        this.#attempt.asParent,
+        AttemptContext.producerOf(this),
+        this.correlationId,
+        ...call,
+      )) as JobContext['children']
+  }
 
   get jobId(): string {
     const { id, plannedMs } = this.#attempt.terms?.features ?? {}

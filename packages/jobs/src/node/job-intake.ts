@@ -76,7 +76,7 @@ export class JobIntake implements JobReceiver, Delivery {
   contextOfPlain(sequence: number, envelope: Envelope): HandlerContext | null {
     if (!this.#isDeclaredJob(envelope)) return null
     const { origin, session } = this.#runner
-    return new JobRun(origin, sequence, { ...envelope, job: null }, session, this.#jobs.running)
+    return new JobRun(origin, sequence, { ...envelope, job: null }, session, this.#jobs)
   }
 
   admit({ bits, envelope }: Arrival, admission: Admission, hasHandler: boolean): Failure | null {
@@ -119,7 +119,7 @@ export class JobIntake implements JobReceiver, Delivery {
         ? { ...lane, from: sender.from, identity: sender.identity || null }
         : lane
     const Context = this.#isDeclaredJob(envelope) ? JobRun : AttemptContext
-    return new Context(origin, sequence, envelope, session, this.#jobs.running)
+    return new Context(origin, sequence, envelope, session, this.#jobs)
   }
 
   wrap({ envelope }: Arrival, handler: MessageHandler): MessageHandler {

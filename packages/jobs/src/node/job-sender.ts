@@ -12,6 +12,7 @@ import { delivererDeniedCode, isPinnedId, membersOf } from '@nodosum/messaging/i
 import type { Pauses } from '../engine/pauses.ts'
 import { affordsCrash, afterRejection, attemptsLeft, crashLevelOf } from '../engine/retry-policy.ts'
 import type { Located, Route, Slot, Workers } from '../engine/workers.ts'
+import { eventOf } from '../records/families.ts'
 import { orderingKeyOf } from '../records/job-ids.ts'
 import { lostResult, sizeProblemOf } from '../records/job-results.ts'
 import type { StoredCall } from '../records/stored-call.ts'
@@ -189,6 +190,7 @@ export class JobSender implements Workers<StoredCall> {
           ? undefined
           : !affordsCrash(message.failures, message.attempts - 1, call),
       crashes: crashLevelOf(message.failures, message.attempts - 1) || undefined,
+      event: eventOf(call),
       features: call.features && {
         isKept: call.features.keepMs > 0,
         id: call.features.schedule?.id ?? call.features.id ?? '',

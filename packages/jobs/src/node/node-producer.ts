@@ -14,6 +14,7 @@ import {
 import type { Producer } from '../enqueue/enqueue-calls.ts'
 import { type CallJob, type JobSubject, newJob } from '../enqueue/new-job.ts'
 import { authorizeSend } from '../queries/job-access.ts'
+import { eventOf } from '../records/families.ts'
 import { orderingKeyOf } from '../records/job-ids.ts'
 import type { CallOutbox, NodeStore } from './node-store.ts'
 import type { JobHost } from './ports.ts'
@@ -153,6 +154,7 @@ export class NodeProducer implements Producer {
         application,
         method,
         correlationId,
+        event: eventOf(call),
         hasCopies: false,
         to,
       })
@@ -164,8 +166,11 @@ export class NodeProducer implements Producer {
         spans.map(({ job }) => job),
         transaction,
       )
-      for (const [index, { trace, payloadBytes }] of spans.entries())
-        trace.ended({ messageId: (stored[index] as Enqueued).messageId, payloadBytes }, null)
+      for (const [index, { trace, payloadBytes }] of spans.entries()) {
+        // The repeat of a family resolves with the jobs of the first call, which may be fewer.
+        const { messageId } = stored[index] ?? {}
+        trace.ended(messageId === undefined ? { payloadBytes } : { messageId, payloadBytes }, null)
+      }
       return stored
     } catch (error) {
       for (const { trace, payloadBytes } of spans)

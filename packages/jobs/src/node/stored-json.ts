@@ -53,10 +53,14 @@ export function formatStoredCall(
 function isFeatures(features: unknown): boolean {
   const isTick: Check = (tick) =>
     isRecord(tick) && isText(tick.id) && Number.isSafeInteger(tick.plannedMs)
+  const isCause: Check = (cause) =>
+    isRecord(cause) && isText(cause.event ?? cause.parent) && isAbsentOr(isText, cause.id)
   return (
     isRecord(features) &&
     isNumber(features.keepMs) &&
     isAbsentOr(isText, features.id) &&
+    isAbsentOr(isCause, features.cause) &&
+    isAbsentOr(isNumber, features.ownKeepMs, features.familyKeepMs) &&
     isAbsentOr(isTick, features.schedule)
   )
 }

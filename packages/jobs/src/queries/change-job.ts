@@ -1,6 +1,7 @@
 /** Cancels, reschedules or stops one job of this node's store. */
 import type { DeadLetter, JobRecord, StoredJob } from '@nodosum/kernel'
-import type { Job } from '@nodosum/kernel/internal'
+import { familyKeyIn, type Job } from '@nodosum/kernel/internal'
+import { childPrefixOf } from '../records/families.ts'
 import { isGeneratedId, uniqueKeyOf } from '../records/job-ids.ts'
 import { finishedStatus } from '../records/job-status.ts'
 import { outcomeRecord } from '../records/kept-job.ts'
@@ -161,7 +162,26 @@ export async function changeJobs(
       changePending(store, jobs, dueMs, transaction, { records, runs, stops }),
     ),
   )
-  return jobs.filter(({ id }) => changed.has(id))
+  const done = jobs.filter(({ id }) => changed.has(id))
+  if (dueMs === null) await tellFamilies(done, context)
+  return done
+}
+
+/** Cancels the waiting descendants of deleted jobs, and wakes their parents. After a crash, each finds out by itself. */
+async function tellFamilies(gone: readonly StoredJob[], context: QueryContext): Promise<void> {
+  const { store, nowMs, transaction, parseEnvelope } = context
+  if (store.shared === null) return
+  const { families } = store.shared
+  const mayHaveRun = ({ attempts, failures, envelope }: StoredJob): boolean =>
+    attempts + failures.length > 0 ||
+    'runHistory' in (parseEnvelope(envelope) ?? { runHistory: null })
+  const prefixes = gone.filter(mayHaveRun).map(({ id }) => childPrefixOf(id))
+  while (prefixes.length > 0) {
+    const children = await families.idle(prefixes, nowMs, transaction)
+    if (children.length === 0 || (await changeJobs(children, 'cancel', context)).length === 0) break
+  }
+  const keys = new Set(gone.flatMap(({ id }) => familyKeyIn(id) ?? []))
+  await Promise.all(Array.from(keys, (key) => families.wakeParent(key, nowMs, transaction)))
 }
 
 function cancelledRecord(job: StoredJob, context: QueryContext): JobRecord | null {

@@ -2,6 +2,7 @@
 import type { AbortSignal, DatabaseClient, JobCounts, JobState } from '@nodosum/kernel'
 import type {
   BulkOptions,
+  EventReport,
   Job,
   JobLabels,
   KeptState,
@@ -116,6 +117,9 @@ export interface StoredScheduleOptions extends InTransaction {
   readonly headers?: Readonly<Record<string, string>> | undefined
 }
 
+/** The result of `jobs.ofEvent`. */
+export type EventStatus = EventReport<Omit<JobStatus, 'result' | 'progress'>>
+
 /** The calls for single jobs and stored schedules. An `id` is the one that `enqueue` resolved with. */
 export interface JobLookups {
   /** `withPayload` adds the payload, which is not validated. A completed or cancelled job has it only with `keepPayload`. */
@@ -146,7 +150,12 @@ export interface JobLookups {
       readonly onProgress?: ((progress: Progress) => unknown) | undefined
     },
   ): Promise<Result>
-  /** Deletes a job, or the replacement of a running one. Resolves with false if nothing was waiting. */
+  /** Shows each subscriber's job for an `emit` with this `id`. Resolves with null if it is unknown, or older than the event's `keepMs`. */
+  ofEvent(
+    event: { readonly kind: 'event'; readonly name: string },
+    id: string,
+  ): Promise<EventStatus | null>
+  /** Deletes a job with its waiting descendants, or the replacement of a running one. Resolves with false if nothing was waiting. */
   cancel(method: QueuedMethod, id: string, options?: InTransaction): Promise<boolean>
   cancel(messageId: string): Promise<boolean>
   /** Sets the time of a job's next attempt. A later time defers its expiry too. Resolves like `cancel`. */

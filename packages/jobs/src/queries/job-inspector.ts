@@ -7,6 +7,8 @@ import {
   type NodeId,
 } from '@nodosum/kernel'
 import type {
+  ChildrenReport,
+  EventReport,
   JobData,
   JobMethod,
   JobStoreNodes,
@@ -14,6 +16,8 @@ import type {
   MissingNode,
 } from '@nodosum/kernel/internal'
 import { membersOf } from '@nodosum/messaging/internal'
+import { childSteps } from '../records/families.ts'
+import { stepNameOf } from '../records/job-ids.ts'
 import { decodeResult } from '../records/job-results.ts'
 import type { JobStatus } from '../records/job-status.ts'
 import { decodeValue, unstorable } from '../records/job-values.ts'
@@ -27,6 +31,7 @@ import { JobLists, type JobListsDependencies } from './job-lists.ts'
 import { ClusterJobs, type ClusterJobsDependencies } from './jobs.ts'
 import type { ParseEnvelope } from './ports.ts'
 import { frameOf, type JobQuery } from './query-table.ts'
+import type { FamilyJob } from './read-families.ts'
 import { StoreFinder } from './store-finder.ts'
 import { StoredSchedules, type StoredSchedulesDependencies } from './stored-schedules.ts'
 
@@ -197,14 +202,32 @@ export class JobInspector {
   /** Reads the last finished steps of a job in this node's store, oldest first. */
   async steps(messageId: string): Promise<{ name: string; result: unknown }[]> {
     const { stored, codec } = this.#dependencies
-    return ((await stored.store?.shared?.steps(messageId, stepsShown)) ?? []).map(
-      ({ name, value }) => ({
-        name: decodeURIComponent(name.replace('step ', '')),
+    return ((await stored.store?.shared?.steps(messageId, stepsShown)) ?? [])
+      .map(({ name, value }) => ({ name: stepNameOf(name), value }))
+      .filter(({ name }) => !Object.values(childSteps).some((prefix) => name.startsWith(prefix)))
+      .map(({ name, value }) => ({
+        name,
         result: value.startsWith(unstorable)
           ? undefined
           : decodeValue(codec, value.split(' ')[0] as string),
-      }),
-    )
+      }))
+  }
+
+  /** Finds the events with an id, newest first in each store. */
+  events(eventId: string): Promise<EventReport<FamilyJob>[]> {
+    return this.#askShared({ verb: 'events', eventId })
+  }
+
+  /** Reads a job's last calls of `context.children`. */
+  children(id: string): Promise<ChildrenReport<FamilyJob>[]> {
+    return this.#askShared({ verb: 'children', id })
+  }
+
+  async #askShared<Row>(query: JobQuery): Promise<Row[]> {
+    const shared = (await this.#stores.all()).filter(({ id }) => !id.startsWith('@'))
+    const { timeoutMs } = this.#dependencies
+    const answers = await Promise.all(shared.map((one) => this.#stores.ask(one, query, timeoutMs)))
+    return answers.flatMap((rows) => (rows ?? []) as Row[])
   }
 
   /**

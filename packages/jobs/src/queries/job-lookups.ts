@@ -7,10 +7,13 @@ import {
   callFlag,
   callSignal,
   checkCallOptions,
+  described,
 } from '@nodosum/kernel/options/internal'
 import type { Schema } from '@nodosum/messaging'
 import {
   invalid,
+  isEvent,
+  ownIdOption,
   transactionOptions,
   unwrap,
   validate,
@@ -19,13 +22,16 @@ import {
 import { decodeResult } from '../records/job-results.ts'
 import type { JobStatus } from '../records/job-status.ts'
 import { decodeValue } from '../records/job-values.ts'
+import { requireShared } from '../store/require-shared.ts'
 import type { FoundJob, JobWaiters } from '../waiters/job-waiters.ts'
 import type { FoundPayload } from './find-job.ts'
 import { loggedName } from './job-access.ts'
 import type { InTransaction, JobLookups, QueuedMethod } from './job-api.ts'
 import { addressOf, checkMessageId, dueMsOf, isMethod, type JobAddress } from './job-arguments.ts'
 import { decoded } from './list-jobs.ts'
+import type { QueryContext } from './query-context.ts'
 import type { JobQuery } from './query-table.ts'
+import { readEvent } from './read-families.ts'
 import { ResultWait } from './result-wait.ts'
 import {
   StoredSchedules,
@@ -169,10 +175,21 @@ export function jobLookups(dependencies: JobLookupsDependencies): JobLookups {
     return new ResultWait(readers, method, id, options).start(waiters)
   }
 
+  const ofEvent: JobLookups['ofEvent'] = async (event, id) => {
+    const call = 'jobs.ofEvent(event, id)'
+    if (!isEvent(event))
+      throw invalid(`${call} expects the result of event(), not ${described(event)}`)
+    if (!ownIdOption.accepts(id)) throw invalid(`${call}: id takes ${ownIdOption.takes}`)
+    const context = await dependencies.context()
+    requireShared(context?.store, call)
+    return await readEvent(event.name, id, context as QueryContext)
+  }
+
   type Addressed = [method: QueuedMethod | string, id?: string, options?: InTransaction]
   return {
     get,
     result,
+    ofEvent,
     cancel: (...job: Addressed) => change('cancel', { verb: 'cancel' }, ...job),
     runNow: (...job: Addressed) => change('runNow', { verb: 'reschedule', dueMs: null }, ...job),
     reschedule: async (

@@ -18,6 +18,7 @@ import { type ListRequest, listJobs } from './list-jobs.ts'
 import { listNewest, type NewestRequest } from './newest-requests.ts'
 import { type PutAheadRequest, putAhead } from './put-ahead.ts'
 import type { QueryContext } from './query-context.ts'
+import { type EventsRequest, findChildren, findEvents } from './read-families.ts'
 import { type RefreshSchedulesRequest, refreshSchedules } from './refresh-options.ts'
 import { type CountOf, type ReportRequest, report, sharedCount } from './store-report.ts'
 
@@ -30,6 +31,8 @@ interface Requests {
   getMessage: Pick<JobAddress, 'id'>
   find: JobAddress
   payload: JobAddress
+  events: EventsRequest
+  children: Pick<JobAddress, 'id'>
   priorityOf: Pick<JobAddress, 'id'>
   putAhead: PutAheadRequest
   list: ListRequest
@@ -103,6 +106,8 @@ const queries: { readonly [Name in Verb]: Entry<Requests[Name]> } = {
   getMessage: read(getJob),
   find: read(findJob),
   payload: read(findPayload),
+  events: read(findEvents),
+  children: read(findChildren),
   // A worker asks for the job that it runs, which it may have no right to send.
   priorityOf: { audit: null, run: ({ id }, { store }) => store.queues.priorityOf(String(id)) },
   // It is part of a wait, and a node that may send a job may also set its priority.

@@ -14,6 +14,7 @@ import { attemptsLeft } from '../engine/retry-policy.ts'
 import type { Producer } from '../enqueue/enqueue-calls.ts'
 import { featuresOf } from '../enqueue/new-job.ts'
 import { isRecord, parseRecord } from '../json-checks.ts'
+import { withCause } from '../records/families.ts'
 import { groupLimitOf } from '../records/group-limit.ts'
 import type { JobFeatures } from '../records/stored-call.ts'
 import { type JobTemplate, scheduleKeyOf } from '../records/stored-schedule.ts'
@@ -140,12 +141,10 @@ function refreshed(
   if (own !== null) for (const [name, value] of Object.entries(defaults)) current[name] ??= value
   for (const name of jobOptions.keys())
     if (own === null ? current[name] !== undefined : !own.includes(name)) call[name] = current[name]
-  if (features && isRecord(call.features))
-    call.features = {
-      ...call.features,
-      keepMs: features.keepMs,
-      hasResult: features.hasResult,
-      keepsPayload: features.keepsPayload,
-    }
+  if (features && isRecord(call.features)) {
+    const { keepMs, hasResult, keepsPayload } = features
+    const next: JobFeatures = { ...call.features, keepMs, hasResult, keepsPayload }
+    call.features = next.cause ? withCause(next, next.cause, next.familyKeepMs) : next
+  }
   return call
 }

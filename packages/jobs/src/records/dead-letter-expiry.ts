@@ -12,7 +12,7 @@ const graceMs = 30 * 86_400_000
 /** Returns undefined if only the node's retention applies. A waiter for the result must still find the failure. */
 export function ownRetentionMs(call: Envelope | null): number | undefined {
   if (typeof call?.deadLettersKeptMs !== 'number') return undefined
-  return Math.max(call.deadLettersKeptMs, call.features?.keepMs ?? 0)
+  return Math.max(call.deadLettersKeptMs, call.features?.ownKeepMs ?? call.features?.keepMs ?? 0)
 }
 
 /** Write it before the dead letter, which would otherwise outlast a crash between the two. */

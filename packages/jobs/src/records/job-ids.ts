@@ -42,3 +42,14 @@ export function isGeneratedId(id: string): boolean {
 export function orderingKeyOf(idempotencyKey: string): string {
   return `nodosum.idempotency ${idempotencyKey}`
 }
+
+const stepPrefix = 'step '
+
+/** Returns the name of a step's record. */
+export function stepRecordOf(step: string): string {
+  return stepPrefix + encodeURIComponent(step.toWellFormed())
+}
+
+export function stepNameOf(record: string): string {
+  return decodeURIComponent(record.slice(stepPrefix.length))
+}

@@ -77,11 +77,13 @@ export function jobOf(
     ...(worker !== undefined && { worker }),
     ...(startedMs !== undefined && { startedMs }),
     ...(call?.runHistory && { firstStartedMs: call.runHistory.firstStartedMs }),
+    ...(call?.features?.cause && { cause: call.features.cause }),
+    ...(state === 'delayed' && call?.runHistory?.awaitsChildren && { isWaitingForChildren: true }),
   }
 }
 
 export function finishedStatus(
-  job: Job,
+  { isWaitingForChildren: _, ...job }: Job,
   { id = job.messageId }: JobFeatures,
   state: 'completed' | 'cancelled',
   finishedMs: number,

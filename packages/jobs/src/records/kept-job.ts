@@ -3,6 +3,7 @@
 import { hash } from 'node:crypto'
 import { type JobRecord, type KeptLists, NodosumError } from '@nodosum/kernel'
 import { asciiJson, type JobLabels } from '@nodosum/kernel/internal'
+import { parentOf } from './families.ts'
 import { type EncodedStatus, labelsOf, type ShownEnvelope } from './job-status.ts'
 
 const timeDigits = 14
@@ -59,7 +60,7 @@ export function outcomeRecord(
   payload: Uint8Array | undefined,
   recordId: string = status.messageId,
 ): JobRecord {
-  const { keepMs = 0, keepsPayload } = call.features ?? {}
+  const { keepMs = 0, ownKeepMs = keepMs, keepsPayload } = call.features ?? {}
   const expiresMs = Math.ceil(Number(status.finishedMs) + keepMs)
   const record = (name: string, value: string): JobRecord => ({
     id: name === 'payload' ? status.messageId : recordId,
@@ -72,9 +73,12 @@ export function outcomeRecord(
   if (Object.keys(labels).length > 0)
     details.push(record('labels', asciiJson(JSON.stringify(labels))))
   if (keepsPayload && payload !== undefined)
-    details.push(
-      record('payload', (call.cbor ? 'c' : 'b') + Buffer.from(payload).toString('base64')),
-    )
+    details.push({
+      ...record('payload', (call.cbor ? 'c' : 'b') + Buffer.from(payload).toString('base64')),
+      expiresMs: Math.ceil(Number(status.finishedMs) + ownKeepMs),
+    })
+  // It lets the store count a family's outcomes, which may be encrypted.
+  if (status.state === 'cancelled' && parentOf(call) !== null) details.push(record('cancelled', ''))
   return {
     ...record('outcome', statusJson(status)),
     attached: { details, entries: entriesOf(status, labels, expiresMs, recordId) },

@@ -2,6 +2,7 @@
 import type { DeadLetter, MessageStore } from '@nodosum/kernel'
 import { asciiJson } from '@nodosum/kernel/internal'
 import { parseRecord } from '../json-checks.ts'
+import { parentOf } from './families.ts'
 import { groupLimitOf } from './group-limit.ts'
 
 /** Returns nothing for a job that a node has to examine first. That costs two more writes. */
@@ -51,7 +52,8 @@ async function forgetRuns(
   { id, position, envelope }: DeadLetter,
 ): Promise<void> {
   const { runHistory, ...call } = parseRecord(envelope)
-  if (runHistory === undefined) return
+  if (parentOf(call) !== null) call.isRevived = true
+  else if (runHistory === undefined) return
   await store.rewrite({
     id,
     position,

@@ -13,6 +13,8 @@ interface ProgressMarks {
 export interface PostponedRun extends ProgressMarks {
   /** The handler has called `postpone`. */
   readonly isRequested?: boolean | undefined
+  /** It has done so through `children`. */
+  readonly awaitsChildren?: true | undefined
   readonly expectedDurationMs?: number | undefined
 }
 
@@ -20,6 +22,8 @@ export interface RunHistory extends ProgressMarks {
   readonly firstStartedMs: number
   /** The last postponement whose marks were new. */
   readonly progressedMs?: number | undefined
+  /** Whether the last postponement was that of `children`. */
+  readonly awaitsChildren?: true | undefined
 }
 
 interface WithHistory {

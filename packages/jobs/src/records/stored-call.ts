@@ -1,3 +1,4 @@
+import type { JobCause } from '@nodosum/kernel/internal'
 import type { JobOptions, LaneClass, Target } from '@nodosum/messaging'
 
 /** The envelope of a job, stored as JSON beside the payload. */
@@ -39,6 +40,10 @@ export interface JobFeatures {
   readonly keepsPayload?: true | undefined
   /** The caller's own id. */
   readonly id?: string | undefined
+  readonly cause?: JobCause | undefined
+  /** In a family: the `keepMs` of the job's method, and that of the family. */
+  readonly ownKeepMs?: number | undefined
+  readonly familyKeepMs?: number | undefined
   /** For a tick of a stored schedule. */
   readonly schedule?: { readonly id: string; readonly plannedMs: number } | undefined
 }

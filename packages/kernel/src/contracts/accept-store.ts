@@ -10,12 +10,13 @@ export const storeMembers: Readonly<Record<string, string>> = {
   records: 'cluster lists read readAll write prune',
   'records.lists': 'names entries read remove unlisted hasOtherClusters enlist',
   newest: 'jobs deadLetters',
-  shared: `id leaseMs queues appendUnique latestOf snapshot ended find withPayloads change giveWay
+  shared: `id leaseMs queues families appendUnique latestOf snapshot ended find withPayloads change giveWay
     watchReplaced beginStep resumeStep finishStep finishedSteps begunSteps steps pauses setPaused setSchedule
     removeSchedule retimeSchedule pauseSchedule resumeSchedule rewriteSchedule schedules claimSchedules fire startRun
     endRun lastRuns recordSubscribers knownSubscribers refreshSubscribers`,
   'shared.queues': `scannedBytes unclaimingIds renew watchKeys recoverKeys limitRunning maintain adoptCount
     abandoned checkVacuum`,
+  'shared.families': 'append wakeParent states outcomes idle',
   transactions: 'bindTransaction firstTime undoMockedRecord',
 }
 

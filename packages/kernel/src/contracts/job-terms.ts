@@ -18,6 +18,8 @@ export interface JobTerms {
   readonly crashes?: number | undefined
   /** The handler sees the idempotency key as `context.key`, whether or not this worker owns it. */
   readonly isKeyImplied?: boolean | undefined
+  /** The name of the event that has caused the job. */
+  readonly event?: string | undefined
   /** `id` is the caller's own id or empty. If `plannedMs` is above 0, it is the id of the job's stored schedule. */
   readonly features?:
     | { readonly isKept: boolean; readonly id: string; readonly plannedMs: number }

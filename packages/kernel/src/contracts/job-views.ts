@@ -1,6 +1,11 @@
 /** Jobs and dead letters as users see them. The jobs layer provides them, and the admin API shows them. */
+import type { ChildState } from './families.ts'
 import type { JobState } from './job-queues.ts'
 import type { FailedDelivery } from './stored-messages.ts'
+
+/** The event that a job handles, with the `id` of its `emit`, or the message id of its parent. */
+export type JobCause =
+  { readonly event: string; readonly id?: string | undefined } | { readonly parent: string }
 
 /** A job that has not finished. Times are milliseconds since the Unix epoch. */
 export interface Job {
@@ -17,6 +22,9 @@ export interface Job {
   readonly startedMs?: number | undefined
   /** When the job's first run started. Set once a run has failed, or has been postponed or interrupted. */
   readonly firstStartedMs?: number | undefined
+  readonly cause?: JobCause | undefined
+  /** Set on a delayed job that sleeps in `context.children`. */
+  readonly isWaitingForChildren?: true | undefined
   readonly priority: number
   /** The attempts so far, including a running one. */
   readonly attempts: number
@@ -41,6 +49,31 @@ export interface JobLabels {
   readonly group?: string | undefined
   /** The id of the stored schedule that has enqueued it. */
   readonly scheduleId?: string | undefined
+}
+
+/** What has become of the jobs of an event with an id. */
+export interface EventReport<Status> {
+  readonly event: string
+  readonly emittedMs: number
+  /** One for each subscriber. It is `unknown` if it has left no outcome, as after a purge. */
+  readonly jobs: readonly (
+    | Status
+    | (Pick<Job, 'application' | 'method' | 'messageId'> & { readonly state: 'unknown' })
+  )[]
+  /** Set if access rules have hidden subscribers. */
+  readonly isRestricted?: true | undefined
+}
+
+/** The children of one call of `context.children`. */
+export interface ChildrenReport<Status> {
+  /** The name of the call. It is application data. */
+  readonly name?: string | undefined
+  readonly application: string
+  readonly method: string
+  readonly count: number
+  readonly states: Readonly<Partial<Record<ChildState, number>>>
+  /** The first 20. */
+  readonly dead: readonly Status[]
 }
 
 export interface BulkOptions<State> {

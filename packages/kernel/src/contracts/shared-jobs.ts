@@ -1,5 +1,6 @@
 /** The part of a message store that a local store lacks. */
 
+import type { Families } from './families.ts'
 import type { HealthProblem } from './health.ts'
 import type { JobCounts, QueueName } from './job-queues.ts'
 import type { JobRecord } from './job-records.ts'
@@ -106,6 +107,7 @@ export interface SharedJobs {
   /** How long a claim excludes other nodes unless it is renewed. */
   readonly leaseMs: number
   readonly queues: SharedQueues
+  readonly families: Families
   /** Inserts a job unless its key has an unfinished one. Resolves with the message id of the job that stays. */
   appendUnique(
     message: MessageToStore,

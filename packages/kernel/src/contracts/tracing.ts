@@ -4,6 +4,8 @@ export interface TracedCall {
   readonly application: string
   /** The contract method; null for untyped calls. */
   readonly method: string | null
+  /** For the job of an event: its name. */
+  readonly event?: string | undefined
 }
 
 /** An outgoing call. */

@@ -1,7 +1,13 @@
 import { parseEventName } from '@nodosum/kernel/internal'
-import { checkCallOptions, described } from '@nodosum/kernel/options/internal'
+import { type CallOptions, checkCallOptions, described } from '@nodosum/kernel/options/internal'
 import { invalid } from '../base/failure.ts'
-import { checkBackoff, handlerOptions, type JobOptions, jobOptions } from '../base/job-options.ts'
+import {
+  checkBackoff,
+  handlerOptions,
+  type JobOptions,
+  jobOptions,
+  millisecondsFrom,
+} from '../base/job-options.ts'
 import { isSchema, type Schema } from '../base/standard-schema.ts'
 
 /** A method's declared errors: the schema of each error's data, by code. */
@@ -248,7 +254,10 @@ export interface EventDefinition<Payload extends Schema = Schema> {
   readonly kind: 'event'
   readonly name: string
   readonly payload: Payload
+  readonly keepMs: number
 }
+
+const eventOptions: CallOptions = new Map([['keepMs', millisecondsFrom(1)]])
 
 /**
  * Defines an event for `node.emit`. A job subscribes to it with `job({ on })`.
@@ -261,12 +270,16 @@ export function event<Payload extends Schema>(
   definition: {
     /** The schema of the payload, from any Standard Schema library. */
     readonly payload: Payload
+    /** How long an `id` and the outcomes of its jobs are kept, 1 ms to a year. Default: a day. */
+    readonly keepMs?: number | undefined
   },
 ): EventDefinition<Payload> {
   const call = 'event(name, { payload })'
   parseEventName(name, call)
-  checkProperties(call, definition, ['payload'], [])
-  return Object.freeze({ kind: 'event', name, payload: definition.payload })
+  checkProperties(call, definition, ['payload'], ['keepMs'])
+  const { payload, keepMs = 86_400_000 } = definition
+  checkCallOptions(call, { keepMs }, eventOptions)
+  return Object.freeze({ kind: 'event', name, payload, keepMs })
 }
 
 export function isEvent(value: unknown): value is EventDefinition {

@@ -35,10 +35,14 @@ export interface EnqueueManyOptions<Payload = unknown>
 }
 
 /** Options of `node.emit`. They apply to the job of every subscriber. */
-export type EmitOptions = Pick<
-  EnqueueOptions,
-  'transaction' | 'orderingKey' | 'group' | 'headers' | 'correlationId'
->
+export interface EmitOptions
+  extends Pick<
+    EnqueueOptions,
+    'transaction' | 'orderingKey' | 'group' | 'headers' | 'correlationId'
+  > {
+  /** Names this occurrence, in up to 200 bytes. For the event's `keepMs`, a repeat stores nothing, and `jobs.ofEvent` finds its jobs. Requires a shared store. */
+  readonly id?: string | undefined
+}
 
 /** The result of `node.enqueue`. */
 export interface Enqueued {
@@ -46,7 +50,7 @@ export interface Enqueued {
   readonly id: string
   /** Identifies this run of the job in logs, the dashboard and the CLI. */
   readonly messageId: string
-  /** `kept` if an unfinished job has the id, so that this call's payload was dropped. */
+  /** `kept` if an unfinished job or an earlier event has the id, so that this call's payload was dropped. */
   readonly status: 'added' | 'kept' | 'replaced'
 }
 

@@ -1,4 +1,6 @@
 import type { DatabaseClient } from '@nodosum/kernel'
+import type { InputOf, OutputOf, Schema } from '../base/standard-schema.ts'
+import type { EnqueueManyOptions, EnqueueOptions } from './enqueue-call.ts'
 import type { MessageContext } from './handler-context.ts'
 import type { JobMethod } from './method.ts'
 
@@ -31,6 +33,36 @@ export interface JobContext<Progress = unknown> extends MessageContext {
     run: () => Result | PromiseLike<Result>,
     options?: { readonly transaction?: DatabaseClient | undefined },
   ) => Promise<Result>
+  /**
+   * Enqueues one child for each payload, only once, and resolves with their results in that order. Until all have
+   * ended, it ends this run as `postpone` does. Requires a shared store.
+   *
+   * @param name tells this call from the job's others, in up to 180 bytes
+   * @throws `PermanentError` if a child has not completed, or cannot be enqueued
+   */
+  readonly children: <
+    Payload extends Schema,
+    Result extends Schema,
+    const Settles extends boolean = false,
+  >(
+    name: string,
+    method: JobMethod<Payload, Result>,
+    payloads: () => readonly InputOf<Payload>[] | PromiseLike<readonly InputOf<Payload>[]>,
+    options?: ChildrenOptions<InputOf<Payload>, Settles>,
+  ) => Promise<(Settles extends true ? PromiseSettledResult<OutputOf<Result>> : OutputOf<Result>)[]>
+}
+
+type NotForChildren = 'id' | 'replace' | 'idempotencyKey' | 'transaction'
+
+/** Options of `context.children`. They apply to every child. */
+export interface ChildrenOptions<Payload = unknown, Settles extends boolean = boolean>
+  extends Omit<EnqueueManyOptions, NotForChildren | 'each'> {
+  /** Returns the options of one child. They override the shared ones. */
+  readonly each?:
+    | ((payload: Payload, index: number) => Omit<EnqueueOptions, NotForChildren>)
+    | undefined
+  /** Resolves as `Promise.allSettled` does, instead of throwing for a child that has not completed. */
+  readonly allSettled?: Settles | undefined
 }
 
 /** A contract calls the user's handler through `run`. It may come from another copy of this package. */

@@ -117,7 +117,8 @@ export class MessageRunner {
       if (tracing === null || handlers.policy.isControl) {
         result = runHandler(caller, run, payload, context)
       } else {
-        const traced = { kind: 'message', payloadBytes: body.length, waitedMs: 0 } as const
+        const event = envelope.job?.event
+        const traced = { kind: 'message', payloadBytes: body.length, waitedMs: 0, event } as const
         result = runTraced(tracing, traced, caller, run, payload, context)
       }
     } catch (error) {

@@ -20,6 +20,7 @@ interface Arrival {
   readonly kind: TracedCall['kind']
   readonly payloadBytes: number
   readonly waitedMs: number
+  readonly event?: string | undefined
 }
 
 /** Like `runHandler`, but inside a span that ends when the handler does. */

@@ -16,6 +16,8 @@ const crashesApartBit = 0x02
 const fragileBit = 0x04
 const crashesShift = 3
 const crashesMask = 0x07
+/** The name of an event follows. */
+const eventBit = 0x40
 
 export function writeJobTerms(entry: ByteWriter, terms: JobTerms): void {
   const { hasSlot, isolation, sender, isLast, features } = terms
@@ -37,8 +39,10 @@ export function writeJobTerms(entry: ByteWriter, terms: JobTerms): void {
     (terms.isKeyImplied ? keyImpliedBit : 0) |
     (terms.isFragile === undefined ? 0 : crashesApartBit) |
     (terms.isFragile ? fragileBit : 0) |
-    ((terms.crashes ?? 0) << crashesShift)
+    ((terms.crashes ?? 0) << crashesShift) |
+    (terms.event === undefined ? 0 : eventBit)
   if (flags !== 0) entry.u8(flags)
+  if (terms.event !== undefined) entry.text(terms.event)
 }
 
 export function readJobTerms(entry: ByteReader): JobTerms {
@@ -63,5 +67,6 @@ export function readJobTerms(entry: ByteReader): JobTerms {
   terms.isKeyImplied = (flags & keyImpliedBit) !== 0 || undefined
   if ((flags & crashesApartBit) !== 0) terms.isFragile = (flags & fragileBit) !== 0
   terms.crashes = (flags >> crashesShift) & crashesMask || undefined
+  if ((flags & eventBit) !== 0) terms.event = entry.text(idBytesMax)
   return terms
 }

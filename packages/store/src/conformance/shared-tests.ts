@@ -5,6 +5,7 @@ import type {
   StoredJob,
   StoreTransactions,
 } from '@nodosum/kernel'
+import { childIdOf } from '@nodosum/kernel/internal'
 import {
   expectEqual,
   type StoreConformanceTest,
@@ -207,6 +208,59 @@ export const sharedTests: readonly StoreConformanceTest[] = [
     expectEqual('resumed', [resumed, await tickOf()], [true, 3_000])
     expectEqual('removed', [await shared.removeSchedule(key), await tickOf()], [true, undefined])
   }),
+
+  sharedTest('stores a family once, until its record is replaced', async (store, { families }) => {
+    const append = (value: string, replacesUntilMs: number): ReturnType<typeof families.append> =>
+      families.append({ id: 'event', name: 'placed', value, expiresMs: 500, replacesUntilMs }, [
+        job(`${value}1`),
+        job(`${value}2`),
+      ])
+    const [first, second] = await Promise.all([append('a', 0), append('b', 0)])
+    expectEqual('two at once', [first.length, second], [2, 'a'])
+    expectEqual('before its end', await append('c', 499), 'a')
+    await append('d', 500)
+    expectEqual('the jobs', await claimIds(store), 'a1:1,a2:1,d1:1,d2:1')
+  }),
+
+  sharedTest(
+    'wakes a parent after its last child, and keeps their outcomes as long as the parent',
+    async (store, { families }) => {
+      const key = 'f'.repeat(32)
+      const ids = [0, 1, 2].map((at) => childIdOf(key, at))
+      const [first = '', , last = ''] = ids
+      const parent = await store.append(job('parent'))
+      await claim(store)
+      const record = { id: key, name: 'parent parent step ended', value: '3', expiresMs: 200 }
+      const children = await families.append(
+        { ...record, replacesUntilMs: 0 },
+        ids.map((id) => job(id)),
+      )
+      const [completed = 0, dead = 0, lost = 0] = children as readonly number[]
+      await store.settle(parent, { ...retry, dueMs: 50_000, placement: waiting })
+      expectEqual('the idle ones', (await families.idle([key.slice(0, 20)], 100)).length, 3)
+      await claim(store)
+      await store.records.write(
+        { id: first, name: 'outcome', value: 'done', expiresMs: 200 },
+        false,
+      )
+      await store.settle(completed, { kind: 'delivered' })
+      await store.settle(dead, death)
+      expectEqual('beside a child', await families.wakeParent(key, 100), false)
+      await store.settle(lost, { kind: 'delivered' })
+      expectEqual('after the last', await families.wakeParent(key, 100), true)
+      await store.queues.poll(100)
+      expectEqual('the parent', await claimIds(store), 'parent:2')
+      await store.records.prune(1_000)
+      expectEqual('the states', await families.states(key, 3, 1_000), [
+        'completed',
+        'dead',
+        'unknown',
+      ])
+      await store.settle(parent, { kind: 'delivered' })
+      for (const days of [1, 2]) await store.records.prune(days * 86_400_000)
+      expectEqual('after the parent', await families.outcomes(first, last, 1_000), [])
+    },
+  ),
 
   sharedTest("writes in the caller's transaction", async (store, _shared, harness) => {
     const transactions = store.transactions as StoreTransactions

@@ -1,6 +1,7 @@
 /** Encrypts results, progress, steps and the payloads of stored schedules. */
 import type {
   DeadLetter,
+  Families,
   JobRecord,
   JobRecords,
   KeptLists,
@@ -13,7 +14,8 @@ import type { Binding } from './sealed-text.ts'
 
 /** Without keys, each function returns plaintext unchanged. */
 export interface Cipher {
-  seal(text: string, binding: Binding): Promise<string>
+  /** Like `sealJob`, it returns a promise only if it has to wait for the key. */
+  seal(text: string, binding: Binding): string | Promise<string>
   /** @throws `PAYLOAD_KEY_MISSING`, `STORE_CORRUPT` */
   open(text: string, binding: Binding): Promise<string>
   sealJob(job: MessageToStore): MessageToStore | Promise<MessageToStore>
@@ -66,6 +68,7 @@ export function encryptedSharedJobs(shared: SharedJobs, cipher: Cipher): SharedJ
     id: shared.id,
     leaseMs: shared.leaseMs,
     queues: shared.queues,
+    families: encryptedFamilies(shared.families, cipher),
     appendUnique: async (job, ...terms) => {
       // An await would cost a call in a transaction one more statement.
       const ready = cipher.sealJob(job)
@@ -148,6 +151,26 @@ export function encryptedSharedJobs(shared: SharedJobs, cipher: Cipher): SharedJ
   }
 }
 
+function encryptedFamilies(families: Families, cipher: Cipher): Families {
+  return {
+    append: async (record, jobs, transaction) => {
+      const parts = [cipher.seal(record.value, bindingOf(record)), ...jobs.map(cipher.sealJob)]
+      // An await would cost a call in a transaction one more statement.
+      const ready = parts.some((part) => part instanceof Promise)
+        ? await Promise.all(parts.map(async (part) => part))
+        : parts
+      const [value, ...sealed] = ready as [string, ...MessageToStore[]]
+      const stays = await families.append({ ...record, value }, sealed, transaction)
+      return typeof stays === 'string' ? await cipher.open(stays, bindingOf(record)) : stays
+    },
+    wakeParent: (...family) => families.wakeParent(...family),
+    states: (...family) => families.states(...family),
+    outcomes: async (...range) => await openRecords(await families.outcomes(...range), cipher),
+    idle: async (...query) =>
+      await Promise.all((await families.idle(...query)).map(cipher.openJob)),
+  }
+}
+
 async function sealRecord(record: JobRecord, cipher: Cipher): Promise<JobRecord> {
   const attached = record.attached && {
     entries: record.attached.entries,
@@ -162,6 +185,7 @@ function openRecords(records: readonly JobRecord[], cipher: Cipher): Promise<Job
   )
 }
 
+/** The record of an event is bound without its cluster, which `movePostgresJobs` changes. */
 function bindingOf({ id, name }: Pick<JobRecord, 'id' | 'name'>): Binding {
-  return ['record', id, name]
+  return ['record', name.startsWith('event ') ? id.slice(id.lastIndexOf(' ') + 1) : id, name]
 }

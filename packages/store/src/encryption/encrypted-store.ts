@@ -480,8 +480,12 @@ class EncryptedStore implements MessageStore {
     )
   }
 
-  async #sealText(text: string, binding: Binding): Promise<string> {
-    return this.#keys ? sealText(text, await this.#keys.current(), this.#sender, binding) : text
+  #sealText(text: string, binding: Binding): string | Promise<string> {
+    const key = this.#keys?.current()
+    if (key === undefined) return text
+    return key instanceof Promise
+      ? key.then((one) => sealText(text, one, this.#sender, binding))
+      : sealText(text, key, this.#sender, binding)
   }
 
   async #openText(text: string, binding: Binding): Promise<string> {

@@ -13,7 +13,9 @@ import type {
   StoredJob,
   StoredRun,
 } from '@nodosum/kernel'
+import { familyKeyIn } from '@nodosum/kernel/internal'
 import { inScope, listScope, withAttached } from '../record-rows.ts'
+import { memoryFamilies } from './memory-families.ts'
 import { deadLetterOf, jobOf, type Row, rescheduled } from './memory-queues.ts'
 
 export interface MemoryTables {
@@ -52,10 +54,16 @@ export function memoryRecords(tables: () => MemoryTables): JobRecords {
     prune: async (nowMs) => {
       const { records, messages } = tables()
       const stored = new Set([...messages.values()].map(({ id }) => id))
+      const families = new Set<string | null>()
+      // The record of a family precedes the outcomes of its children.
       for (const [key, { id, name, value, expiresMs }] of records) {
-        const job = name === 'latest' ? value : id
-        const isNeeded = stored.has(job) || (records.get(`${job} outcome`)?.expiresMs ?? 0) > nowMs
-        if (expiresMs <= nowMs && (name === 'outcome' || !isNeeded)) records.delete(key)
+        const parent = name.startsWith('parent ') ? name.split(' ')[1] : undefined
+        const job = name === 'latest' ? value : (parent ?? id)
+        const isNeeded = ['outcome', 'cancelled', 'payload'].includes(name)
+          ? name !== 'payload' && families.has(familyKeyIn(id))
+          : stored.has(job) || (records.get(`${job} outcome`)?.expiresMs ?? 0) > nowMs
+        if (expiresMs <= nowMs && !isNeeded) records.delete(key)
+        else if (parent !== undefined) families.add(id)
       }
     },
   }
@@ -83,7 +91,8 @@ function memoryKeptLists(records: () => Map<string, JobRecord>): KeptLists {
     remove: async (listed, ids) => {
       for (const { id, name } of inScope(listed)) records().delete(`${id} ${name}`)
       for (const id of ids)
-        for (const name of ['labels', 'payload', 'progress']) records().delete(`${id} ${name}`)
+        for (const name of ['labels', 'payload', 'progress', 'cancelled'])
+          records().delete(`${id} ${name}`)
       return ids.filter((id) => records().delete(`${id} outcome`)).length
     },
   }
@@ -91,7 +100,7 @@ function memoryKeptLists(records: () => Map<string, JobRecord>): KeptLists {
 
 export function memorySharedJobs(
   tables: () => MemoryTables,
-  append: (message: MessageToStore, position?: number) => void,
+  append: (message: MessageToStore, position?: number) => number,
 ): Omit<SharedJobs, 'id' | 'leaseMs' | 'queues'> {
   const pending = (wanted: string): Row[] =>
     [...tables().messages.values()].filter(
@@ -126,6 +135,7 @@ export function memorySharedJobs(
   }
   let onReplaced: ((job: StoredJob) => Promise<void>) | undefined
   return {
+    families: memoryFamilies(tables, append),
     appendUnique: async (message, { key, replaces, expiresMs }) => {
       const { messages, records } = tables()
       const newest = pending(key).at(-1)

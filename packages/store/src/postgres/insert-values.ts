@@ -44,15 +44,18 @@ export function insertValues(
  * `$1` is the cluster, and `alikeValues` returns the others. Not for the app's transaction.
  */
 export function insertAlikeSql(settings: SqlSettings): string {
-  return `WITH added AS (
-      INSERT INTO ${settings.schema}.messages (cluster, application, route, envelope, priority, id, payload,
-        accepted_ms, expires_ms, due_ms, attempts)
-      SELECT ${settings.clusterSql}, $2::text, $3::text, $4::text, $5::int, id, substring($6::bytea FROM start FOR bytes),
-        accepted_ms, expires_ms, 0, 0
-      FROM unnest(string_to_array($7::text, chr(10)), $8::text::int[], $9::text::int[], $10::text::bigint[],
-        $11::text::bigint[]) AS job (id, start, bytes, accepted_ms, expires_ms)
-      WHERE ${fastCompression(settings)} RETURNING position)
+  return `WITH added AS (${insertAlikeRows(settings)} WHERE ${fastCompression(settings)} RETURNING position)
     SELECT string_agg(position::text, ',' ORDER BY position) AS positions FROM added`
+}
+
+/** The insert of that statement, before its WHERE clause. */
+export function insertAlikeRows({ schema, clusterSql }: SqlSettings): string {
+  return `INSERT INTO ${schema}.messages (cluster, application, route, envelope, priority, id, payload,
+      accepted_ms, expires_ms, due_ms, attempts)
+    SELECT ${clusterSql}, $2::text, $3::text, $4::text, $5::int, id, substring($6::bytea FROM start FOR bytes),
+      accepted_ms, expires_ms, 0, 0
+    FROM unnest(string_to_array($7::text, chr(10)), $8::text::int[], $9::text::int[], $10::text::bigint[],
+      $11::text::bigint[]) AS job (id, start, bytes, accepted_ms, expires_ms)`
 }
 
 /** Returns null unless the batch has several jobs, and all are alike. */

@@ -8,7 +8,7 @@ const retryForMs = 600_000
 /** A claim as it was written. */
 export interface LateClaim {
   /** Unknown if the response to an insert was lost. */
-  readonly position?: number
+  readonly position?: number | undefined
   readonly id: string
   readonly attempts: number
   readonly untilMs: number

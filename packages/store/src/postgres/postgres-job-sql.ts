@@ -1,10 +1,12 @@
 /** The statements for job records, the callers' own ids, pauses and stored schedules. */
 
 import { listScope } from '../record-rows.ts'
+import type { FamilySql } from './family-sql.ts'
 import { listedMark } from './online-indexes.ts'
 import {
   briefLockWait,
   fastCompression,
+  fewTexts,
   insertRows,
   jobColumns,
   placeColumns,
@@ -19,7 +21,9 @@ import {
 } from './schedule-run-sql.ts'
 import { whileOpen } from './transaction-sql.ts'
 
-export type JobSql = Readonly<ReturnType<typeof jobSql> & ReturnType<typeof scheduleRunSql>>
+export type JobSql = Readonly<
+  ReturnType<typeof jobSql> & ReturnType<typeof scheduleRunSql> & FamilySql
+>
 
 /** The records of an unfinished job are examined again after this time. */
 const renewalMs = 3_600_000
@@ -49,10 +53,6 @@ export function jobSql(settings: SqlSettings) {
   const inherits = 'former->>1 = r->>14'
   const inserted = 'RETURNING id, position, greatest(due_ms, accepted_ms) AS start_ms'
   const scheduleColumns = 'key, timing, value, tick_ms, revision'
-  // The condition is always true, but makes the planner expect one id instead of 100. With 65,536 jobs, the higher
-  // estimate turned on JIT compilation, which took 90 % of each lookup's time.
-  const wanted = (parameter: string): string =>
-    `(SELECT wanted FROM ${texts(parameter)} AS wanted WHERE wanted || '' = wanted) AS ids`
   const record = (id: string, name: string): string =>
     `LATERAL (SELECT value, expires_ms FROM ${records} WHERE id = ${id} AND name = ${name} LIMIT 1)`
   // A new row has no xmax. It skips the lookup, whose predicate lock would make serializable transactions conflict.
@@ -66,7 +66,7 @@ export function jobSql(settings: SqlSettings) {
     // Each LIMIT keeps the planner to one index lookup per id. Dead letters may lack their index, so they come last.
     snapshot: `SELECT wanted, job_id, job.*, outcome.value AS outcome, outcome.expires_ms AS outcome_ms,
         progress.value AS progress, progress.expires_ms AS progress_ms, labels.value AS labels, labels.expires_ms AS labels_ms
-      FROM ${wanted('$3')}
+      FROM ${fewTexts('$3')}
       LEFT JOIN ${record('wanted', "'latest ' || $1::text AND wanted LIKE '%~'")} AS latest ON true
       CROSS JOIN LATERAL (SELECT CASE WHEN wanted NOT LIKE '%~' THEN wanted ELSE coalesce((
           SELECT id FROM ${messages} WHERE cluster IN ($1, '') AND id BETWEEN wanted AND wanted || '~'
@@ -82,16 +82,21 @@ export function jobSql(settings: SqlSettings) {
             NULL, 'dead', NULL, died_ms, reason FROM ${schema}.dead_letters
           WHERE job_id IS NOT NULL AND outcome.value IS NULL AND cluster IN ($1, '') AND id = job_id COLLATE "default"
         LIMIT 1) AS job ON true`,
-    ended: `SELECT wanted FROM ${wanted('$2')}
+    ended: `SELECT wanted FROM ${fewTexts('$2')}
       WHERE NOT EXISTS (SELECT FROM ${messages} WHERE cluster IN ($1, '') AND id = wanted OFFSET 0)`,
     keep: `${write} DO NOTHING`,
     overwrite: `${write} DO UPDATE SET value = excluded.value, expires_ms = excluded.expires_ms`,
     fill: `${write} DO UPDATE SET value = CASE old.value WHEN '' THEN excluded.value ELSE old.value END RETURNING id, name, value`,
+    // The outcome of a child lasts as long as the record of its family, and that as long as the parent.
     prune: `WITH old AS MATERIALIZED (
-        SELECT id, name, CASE WHEN name LIKE 'latest %' THEN value ELSE id END COLLATE "C" AS job FROM ${records}
+        SELECT id, name, CASE WHEN name LIKE 'latest %' THEN value WHEN name LIKE 'parent %' THEN split_part(name, ' ', 2)
+          ELSE id END COLLATE "C" AS job FROM ${records}
         WHERE expires_ms <= $1::bigint ORDER BY expires_ms LIMIT $2 FOR UPDATE SKIP LOCKED),
       dead AS MATERIALIZED (SELECT id, died_ms FROM ${schema}.dead_letters WHERE id IN (SELECT job COLLATE "default" FROM old)),
-      judged AS MATERIALIZED (SELECT id, name, CASE WHEN name = 'outcome' THEN 0
+      judged AS MATERIALIZED (SELECT id, name, CASE
+        WHEN name IN ('outcome', 'cancelled') AND substr(id, 33, 2) = '.0' THEN coalesce((SELECT greatest(expires_ms, $1::bigint + ${renewalMs})
+          FROM ${records} AS family WHERE family.id = left(old.id, 32) LIMIT 1), 0)
+        WHEN name IN ('outcome', 'payload') THEN 0
         WHEN EXISTS (SELECT FROM ${messages} WHERE id = job) THEN $1::bigint + ${renewalMs}
         WHEN job IN (SELECT id FROM dead) THEN $1::bigint + greatest(${renewalMs},
           least(${deadRenewalMaxMs}, ($1::bigint - (SELECT max(died_ms) FROM dead WHERE id = job)) / 4))
@@ -116,7 +121,7 @@ export function jobSql(settings: SqlSettings) {
       SELECT r->>0 AS id, status, r->>1 AS application, nullif(former->>1, r->>14) AS ordering_key,
         CASE WHEN ${inherits} THEN former->>0 END AS position, r->>10 AS route, r->>11 AS priority, r->>7 AS due_ms FROM given`,
     // OFFSET keeps the planner to one index lookup per id.
-    find: `SELECT wanted, job.* FROM ${wanted('$3')}, LATERAL (
+    find: `SELECT wanted, job.* FROM ${fewTexts('$3')}, LATERAL (
         SELECT ${jobColumns('$2::bigint')} FROM ${messages} AS job WHERE cluster IN ($1, '')
           AND id BETWEEN wanted AND wanted || CASE WHEN wanted LIKE '%~' THEN '~' ELSE '' END OFFSET 0) AS job
       ORDER BY position`,
@@ -131,7 +136,7 @@ export function jobSql(settings: SqlSettings) {
     beginStep: `${insertRecord} SELECT $1::text, $2::text, '', $3::bigint
       WHERE EXISTS (SELECT FROM ${messages} WHERE id = $1::text) AND ${whileOpen}
       ${lockStep}`,
-    // A finished step is only read. The condition on `r` lowers the planner's estimate, as in `wanted`.
+    // A finished step is only read. The condition on `r` lowers the planner's estimate, as in `fewTexts`.
     beginSteps: `WITH pending AS MATERIALIZED (SELECT r->>0 AS id, r->>1 AS name, (r->2)::bigint AS expires_ms,
           coalesce((SELECT value FROM ${records} WHERE id = r->>0 AND name = r->>1), '') AS value
         FROM jsonb_array_elements($1::text::jsonb) AS r
@@ -189,7 +194,7 @@ export function jobSql(settings: SqlSettings) {
   }
 }
 
-/** Gives the cluster `$2` the schedules, pauses, own ids and kept jobs of `$1`. Where it has one already, that stays. */
+/** Gives the cluster `$2` the schedules, pauses, own ids, event ids and kept jobs of `$1`. Where it has one already, that stays. */
 export function moveRecordsSql(schema: string): string {
   return `WITH gone AS (DELETE FROM ${schema}.schedules WHERE cluster = $1 RETURNING *),
     moved AS (INSERT INTO ${schema}.schedules (cluster, key, timing, value, revision, tick_ms, due_ms)
@@ -202,6 +207,9 @@ export function moveRecordsSql(schema: string): string {
       SELECT id, 'latest ' || $2::text, value, expires_ms FROM ${schema}.job_records WHERE name = 'latest ' || $1::text
       UNION ALL
       SELECT ${runRecordId('key', '$2')}, name, value, expires_ms FROM runs JOIN moved USING (key)
+      UNION ALL
+      SELECT 'event ' || $2::text || substr(id, length('event ' || $1::text) + 1), name, value, expires_ms
+        FROM ${schema}.job_records WHERE starts_with(id, 'event ' || $1::text || ' ')
       UNION ALL
       SELECT 'paused ' || $2::text, name, value, expires_ms FROM ${schema}.job_records WHERE id = 'paused ' || $1::text
       ON CONFLICT DO NOTHING)

@@ -78,6 +78,10 @@ interface PostgresQueuesDependencies extends SqlSettings {
   counted(counts: readonly JobCounts[], bytes: number): void
 }
 
+function positionsIn(row: SqlRow | undefined): number[] {
+  return String(row?.positions).split(',').map(Number)
+}
+
 /** The job queues of one cluster in a PostgreSQL store. */
 export class PostgresQueues implements JobQueues, SharedQueues {
   scannedBytes = 0
@@ -145,15 +149,21 @@ export class PostgresQueues implements JobQueues, SharedQueues {
     const isInTransaction = options.client !== undefined
     const alike = isInTransaction ? null : alikeValues(messages)
     const values = [cluster, ...(alike ?? [...insertValues(messages), Number(isInTransaction)])]
-    const onLate = ([late]: readonly SqlRow[]): void => this.#unclaimInserted(messages, late)
+    const onLate = ([late]: readonly SqlRow[]): void =>
+      this.unclaimInserted(messages, positionsIn(late))
     const [row] = await connection.run(alike ? this.#sql.insertAlike : this.#sql.insert, values, {
       ...options,
       onLate,
       isPrepared: true,
     })
-    const positions = String(row?.positions).split(',').map(Number)
-    this.#cursor.saw(positions.at(-1) as number)
+    const positions = positionsIn(row)
+    this.saw(positions.at(-1) as number)
     return positions
+  }
+
+  /** Call it with the last position of an insert. */
+  saw(position: number): void {
+    this.#cursor.saw(position)
   }
 
   /** Inserts a job whose sender has a slot for it, and resolves with its position. */
@@ -182,13 +192,12 @@ export class PostgresQueues implements JobQueues, SharedQueues {
     return Number(row?.position)
   }
 
-  /** A job that can start at once is inserted as claimed. */
-  #unclaimInserted(messages: readonly MessageToStore[], row?: SqlRow): void {
-    const positions = String(row?.positions).split(',')
+  /** Call it for an insert that has committed after its deadline. A job that can start at once is inserted as claimed. */
+  unclaimInserted(messages: readonly MessageToStore[], positions: readonly number[] = []): void {
     this.#lateClaims.undo(
       messages.flatMap(({ id, attempts, dueMs, placement }, index) => {
         if (!placement?.isRunning) return []
-        const [position, untilMs] = [Number(positions[index]), Math.round(dueMs)]
+        const [position, untilMs] = [positions[index], Math.round(dueMs)]
         return { position, id, attempts, untilMs, route: placement.route, claimed: null }
       }),
     )

@@ -20,6 +20,7 @@ import type { ClusterRecord } from './cluster-record.ts'
 import { insertValues } from './insert-values.ts'
 import { LockAwareBatcher } from './lock-aware-batcher.ts'
 import type { PostgresConnection } from './postgres-connection.ts'
+import { PostgresFamilies } from './postgres-families.ts'
 import type { JobSql } from './postgres-job-sql.ts'
 import type { PostgresQueues } from './postgres-queues.ts'
 import type { PostgresRecords } from './postgres-records.ts'
@@ -47,7 +48,7 @@ interface Lookup {
   readonly nowMs: number
 }
 
-interface SharedJobsDependencies extends Pick<SharedJobs, 'id' | 'leaseMs'> {
+export interface SharedJobsDependencies extends Pick<SharedJobs, 'id' | 'leaseMs'> {
   readonly connection: PostgresConnection
   readonly sql: JobSql
   readonly cluster: string
@@ -64,6 +65,7 @@ export class PostgresSharedJobs implements SharedJobs {
   readonly id: string
   readonly leaseMs: number
   readonly queues: PostgresQueues
+  readonly families: PostgresFamilies
   readonly #store: SharedJobsDependencies
   readonly #lookups = new WriteBatcher((all: readonly Lookup[]) => this.#find(all))
   readonly #snapshots = new WriteBatcher((all: readonly Lookup[]) => this.#snapshot(all))
@@ -80,6 +82,7 @@ export class PostgresSharedJobs implements SharedJobs {
     this.id = store.id
     this.leaseMs = store.leaseMs
     this.queues = store.queues
+    this.families = new PostgresFamilies(store)
     this.#store = store
     const { timeoutMs } = store.connection
     this.#begins = new LockAwareBatcher((steps) => this.#beginSteps(steps), timeoutMs)

@@ -234,6 +234,9 @@ export function blockedUntilSql(nowMs: string): string {
 /** Ends the column `claimed` of a job for which `runNow` was called during its attempt. */
 const wokenMark = ' (woken)'
 
+export const withWokenMark: string = `CASE WHEN claimed = 'failed' OR claimed LIKE '%${wokenMark}' THEN claimed
+  ELSE concat(claimed, '${wokenMark}') END`
+
 /** A node renews its row in the table `nodes` several times within this time. */
 const abandonedMs = 60_000
 
@@ -292,6 +295,14 @@ export const expiring = 'cluster = $1 AND due_ms = 0 AND expires_ms >= 0'
  * of the empty queue, sorting seems just as cheap, but reads the whole backlog for each statement.
  */
 export const inIndexOrder = 'generate_series(1, (SELECT 1))'
+
+/**
+ * Yields each text of a JSON array as `wanted`. The condition is always true, but makes the planner expect one row instead
+ * of 100. With 65,536 jobs, the higher estimate turned on JIT compilation, which took 90 % of each lookup's time.
+ */
+export function fewTexts(parameter: string): string {
+  return `(SELECT wanted FROM jsonb_array_elements_text(${parameter}::text::jsonb) AS wanted WHERE wanted || '' = wanted) AS ids`
+}
 
 /** Hides a condition from the planner, which takes it to match half of the rows, whatever its statistics say. */
 export function unplanned(condition: string): string {
@@ -467,8 +478,7 @@ export function queueSql(settings: SqlSettings): QueueSql {
     reschedule: `UPDATE ${messages} SET ${rescheduling}
       WHERE ${own} AND id = $2 AND NOT running RETURNING ${placeColumns}`,
     // It writes the row in any case, so that the end of the attempt has to wait for a caller's transaction.
-    markWoken: `UPDATE ${messages} SET claimed = CASE WHEN claimed = 'failed' OR claimed LIKE '%${wokenMark}' THEN claimed
-        ELSE concat(claimed, '${wokenMark}') END
+    markWoken: `UPDATE ${messages} SET claimed = ${withWokenMark}
       WHERE ${own} AND id = $2 AND ${whileOpen} RETURNING id`,
     priorityOf: `SELECT priority FROM ${messages} WHERE ${own} AND id = $2`,
     // Skips the rows that a claim or an app's transaction has locked. A waiter repeats the call.

@@ -21,6 +21,7 @@ import { deadLetterOf, filterValues, jobOf, noHandoffError } from '../message-ro
 import { WriteBatcher } from '../write-batcher.ts'
 import { BoundTransaction } from './bound-transaction.ts'
 import type { ClusterRecord } from './cluster-record.ts'
+import { familySql } from './family-sql.ts'
 import { LockAwareBatcher } from './lock-aware-batcher.ts'
 import { PostgresAcks } from './postgres-acks.ts'
 import { isBadData, type PostgresConnection, patientWaitFactor } from './postgres-connection.ts'
@@ -125,7 +126,7 @@ export class PostgresStore implements MessageStore, StoreTransactions {
     this.#inserts = new WriteBatcher((inserts) => this.#insert(inserts), isBadData)
     this.#retries = new LockAwareBatcher((retries) => queues.retry(retries), connection.timeoutMs)
     this.#rewrites = new RowBatcher((values) => queues.rewrite(values), timeoutMs)
-    const sql = { ...jobSql(settings), ...scheduleRunSql(settings) }
+    const sql = { ...jobSql(settings), ...scheduleRunSql(settings), ...familySql(settings) }
     this.records = new PostgresRecords(connection, sql, schema, cluster)
     this.shared = new PostgresSharedJobs({
       id: settings.sharedId,
