@@ -16,7 +16,7 @@ export function jobTable(jobs: readonly KeptJob[], nodes: ClusterReport['nodes']
       ID: job.messageId,
       TARGET: methodName(job),
       STATE: job.state,
-      DUE: dueOf(job),
+      DUE: job.isWaitingForChildren ? 'after its children' : dueOf(job),
       ATTEMPTS: attemptsOf(job),
       NODE: hasKept ? undefined : job.node,
       ERROR: failure && shortError(failure.message),
@@ -28,6 +28,7 @@ export function jobTable(jobs: readonly KeptJob[], nodes: ClusterReport['nodes']
       'OWN ID': job.ownId,
       GROUP: job.group,
       SCHEDULE: job.scheduleId,
+      CAUSE: causeOf(job),
       PAYLOAD: job.preview,
     }
   })
@@ -40,6 +41,17 @@ export function jobTable(jobs: readonly KeptJob[], nodes: ClusterReport['nodes']
     rows.map((row) => head.map((name) => row[name] ?? '')),
     nodes,
   )
+}
+
+export function causeOf({ cause }: KeptJob): string | undefined {
+  if (cause === undefined) return undefined
+  return 'parent' in cause
+    ? `parent ${cause.parent}`
+    : `event ${cause.event} ${cause.id ?? ''}`.trimEnd()
+}
+
+export function stateOf({ state, isWaitingForChildren }: KeptJob): string {
+  return isWaitingForChildren ? `${state}, waiting for children` : state
 }
 
 export function attemptsOf({ attempts, deliveriesMax }: KeptJob): string {

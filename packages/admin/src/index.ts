@@ -11,7 +11,16 @@ export type {
   Verdict,
   VerdictProblem,
 } from './core/cluster-report.ts'
-export type { JobGroups, JobMatches, JobMethods, JobPage, JobResult, KeptJob } from './core/job.ts'
+export type {
+  JobChildren,
+  JobEvents,
+  JobGroups,
+  JobMatches,
+  JobMethods,
+  JobPage,
+  JobResult,
+  KeptJob,
+} from './core/job.ts'
 export type { SlowRequest } from './core/node-report.ts'
 export type { StoredSchedulePage } from './core/schedule.ts'
 export { type Admin, createAdmin } from './create-admin.ts'

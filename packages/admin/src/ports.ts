@@ -18,7 +18,16 @@ import type {
   Schedules,
 } from '@nodosum/kernel/internal'
 import type { DeadLetter, LetterQuery } from './core/dead-letter.ts'
-import type { Job, JobGroups, JobPage, JobResult, KeptJob, Queue } from './core/job.ts'
+import type {
+  Job,
+  JobChildren,
+  JobEvents,
+  JobGroups,
+  JobPage,
+  JobResult,
+  KeptJob,
+  Queue,
+} from './core/job.ts'
 import type { NodeJobReport } from './core/job-overview.ts'
 import type { LinkStats } from './core/link-history.ts'
 import type { LockBackend, NodeLockActivity } from './core/lock-report.ts'
@@ -252,6 +261,8 @@ export interface JobInspector {
   }): Promise<(KeptJob & Omit<JobResult, 'steps'>) | null>
   /** Reads the finished steps of a job in this node's store. */
   steps(messageId: string): Promise<JobResult['steps']>
+  events(id: string): Promise<JobEvents['events']>
+  children(messageId: string): Promise<JobChildren['calls']>
   /** Resolves with null if no worker of the application names its methods. */
   methods(application: string): Promise<readonly JobMethod[] | null>
   /** Whether the access rules may hide jobs from this node. */

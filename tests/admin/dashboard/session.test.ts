@@ -118,7 +118,7 @@ it('names the scope that finding a tenant needs, and finds the tenant with it', 
   await page.goto(`${node.adminUrl}/#jobs?find=acme`)
   await signIn(page, tokens.jobs)
   await page
-    .getByText('Searching groups and schedules for "acme" needs the payloads scope.')
+    .getByText('Searching events, groups and schedules for "acme" needs the payloads scope.')
     .waitFor()
   await page.getByText('Seeing whose jobs are failing needs the payloads scope.').waitFor()
   expect(await page.getByText('Found nothing').count()).toBe(0)

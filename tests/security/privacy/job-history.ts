@@ -25,6 +25,7 @@ export async function useJobHistory(
     expect(kept).toContain(mark)
   expect(await call('job-groups')).toContain(group)
   if (isShared) await expect.poll(() => call(`job-search?id=${scheduleId}`)).toContain(scheduleId)
+  if (isShared) expect(await call(`job-events?id=${id}event`)).toContain(`${id}event`)
   for (const [verb, body] of Object.entries({
     'cancel-all': { group, state: 'delayed' },
     'retry-all': { group, state: 'retrying' },

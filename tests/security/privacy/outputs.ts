@@ -107,6 +107,7 @@ const queries: Readonly<Record<string, readonly string[]>> = {
     `?state=completed&id=${canary('jobId')}good`,
     ...['group', 'scheduleId'].map((name) => `?${name}=${canary(name)}`),
   ],
+  '/api/v1/job-events': [`?id=${canary('jobId')}event`],
   '/api/v1/job-counts': ['', `?group=${canary('group')}`],
   '/api/v1/job-overview': ['', '?recentOf=shop'],
   '/api/v1/job-search': [

@@ -4,6 +4,7 @@ import { expect, vi } from 'vitest'
 import { z } from 'zod'
 import {
   contract,
+  event,
   generateSecret,
   type JobClient,
   job,
@@ -27,6 +28,8 @@ const quoting = text.refine(() => false, { error: ({ input }) => `received ${inp
 const named = z.object({ name: text })
 const user = { name: 'Ada', passwordHash: canary('undeclared') }
 
+const placed = event('placed', { payload: text })
+
 const shop = contract('shop', {
   ask: request({ input: text, output: text }),
   misfit: request({ input: text, output: quoting }),
@@ -38,6 +41,7 @@ const shop = contract('shop', {
   said: topic({ key: ['room'], payload: text }),
   deliver: message({ payload: text, guarantee: 'at-least-once', deliveriesMax: 1 }),
   misuse: job({ payload: text, result: text, attempts: 1 }),
+  react: job({ on: placed, attempts: 1 }),
   greet: job({ payload: named, result: named, progress: named, keepPayload: true }),
   work: job({ payload: text, result: text, progress: text, attempts: 1, keepPayload: true }),
 })
@@ -81,6 +85,8 @@ export function startShop(outputs: Outputs, options: Partial<NodeOptions>): Prom
           throw fault === 'cause' ? new Error('no mail', { cause }) : new Error(`no mail: ${cause}`)
         })
       },
+      react: (given, { children }) =>
+        children(canary('stepName'), shop.work, () => [given]).then(() => undefined),
       greet(_, { progress }) {
         progress(user)
         return user
@@ -94,7 +100,7 @@ export function startShop(outputs: Outputs, options: Partial<NodeOptions>): Prom
     { state },
   )
   const started: Promise<Node> = startNode({
-    ...{ secret, logger: outputs.logger, applications: [implementation] },
+    ...{ secret, logger: outputs.logger, applications: [implementation], subscribers: [shop] },
     listen: { host: '127.0.0.1', port: 0 },
     admin: { port: 0, tokens },
     ...options,
@@ -173,6 +179,13 @@ export async function failJobs(node: Node, client: JobClient | null): Promise<st
     const failure = (await node.jobs.get(shop.misuse, id))?.failures[0]
     const hidden = failure?.privateRanges?.map((range) => failure.message.slice(...range))
     expect(hidden).toEqual(fault === 'cause' ? [] : [expect.stringContaining(canary('stepName'))])
+  }
+  if (client) {
+    const [{ messageId = '' } = {}] = await node.emit(placed, payload, {
+      id: `${canary('jobId')}event`,
+    })
+    await vi.waitUntil(async () => (await node.jobs.get(messageId))?.state === 'dead', patience)
+    ids.push(messageId)
   }
   const keys = { to: ownerOf(canary('routingKey')), idempotencyKey: canary('idempotencyKey') }
   const dead = String(await node.send(shop.deliver, payload, { headers, ...keys }))

@@ -5,12 +5,13 @@ import { Failure } from '../failure.ts'
 import { bytes, methodName } from '../format.ts'
 import { rejectEmptyFilters } from '../job-filters.ts'
 import { request } from '../job-request.ts'
-import { attemptsOf, durationOf } from '../job-table.ts'
+import { attemptsOf, causeOf, durationOf, stateOf } from '../job-table.ts'
 import { joinLines, paint, printNotice, show, stackLines } from '../output.ts'
 import { findByOwnId, needsMessageId } from '../own-ids.ts'
 import { dueFormats, parseDueTime, timeOf } from '../times.ts'
 import { bulkCommands } from './job-bulk.ts'
 import { countCommands } from './job-counts.ts'
+import { familyCommands } from './job-families.ts'
 import { listCommand } from './job-list.ts'
 import { queueCommands } from './queues.ts'
 
@@ -20,6 +21,8 @@ const examples = `
 Examples:
   Did a tenant's scheduled job run yesterday, and how long did it take?
     nodosum jobs list --schedule tenant-7 --since yesterday --until today
+  Which subscribers have handled order 4711?
+    nodosum jobs event 4711
   Whose jobs are failing, and why?
     nodosum jobs groups
     nodosum jobs list --group tenant-7
@@ -44,6 +47,7 @@ export function jobs(program: Command): void {
   rejectEmptyFilters(group)
   countCommands(group)
   listCommand(group)
+  familyCommands(group)
   adminCommand(group, {
     usage: 'show <id>',
     description:
@@ -139,7 +143,8 @@ function describe(job: KeptJob & Partial<JobResult> & Payload): string {
     group: job.group,
     schedule: job.scheduleId,
     target: methodName(job),
-    state: job.state,
+    cause: causeOf(job),
+    state: stateOf(job),
     node: job.node,
     worker: job.worker,
     priority: String(job.priority),

@@ -64,6 +64,7 @@ async function sealedFilterOf(request: Request): Promise<string | undefined> {
   const { pathname, searchParams } = new URL(request.url)
   if (/\/(pause|resume|job-by-id|stored-schedules|stored-schedules\/run)$/.test(pathname))
     return undefined
+  if (/\/(job-events|children)$/.test(pathname)) return 'This command'
   if (pathname.endsWith('/job-groups')) return 'A count by group'
   const body = JSON.parse((await request.clone().text()) || '{}')
   const flags = {

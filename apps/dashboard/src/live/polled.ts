@@ -24,13 +24,15 @@ const nothing = { data: null, atMs: null, error: null, isNotFound: false }
 /**
  * Polls a route of the admin API, one request at a time, and not while the tab is hidden or the user types.
  *
+ * @param path null if there is nothing to read
  * @param pauseFactor for a costly route: pauses at least this many times as long as a response took
  */
-export function usePolled<T>(path: string, intervalMs = 2_000, pauseFactor = 0): Polled<T> {
-  type State = Omit<Polled<T>, 'reload'> & { readonly path: string }
+export function usePolled<T>(path: string | null, intervalMs = 2_000, pauseFactor = 0): Polled<T> {
+  type State = Omit<Polled<T>, 'reload'> & { readonly path: string | null }
   const [state, setState] = useState<State>({ ...nothing, path })
   const [reloads, setReloads] = useState(0)
   useEffect(() => {
+    if (path === null) return
     let isWanted = true
     let timer: ReturnType<typeof setTimeout> | undefined
     const read = async (): Promise<void> => {

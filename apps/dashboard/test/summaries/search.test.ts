@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { searchSummary } from '../../src/summaries/search.ts'
 
-const refusal = 'Searching groups and schedules for "acme" needs the payloads scope.'
+const refusal = 'Searching events, groups and schedules for "acme" needs the payloads scope.'
 
 it.each([
   [0, 0, undefined, 'Found nothing for "acme".'],

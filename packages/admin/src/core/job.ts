@@ -1,5 +1,7 @@
 import type { FailedDelivery, JobState } from '@nodosum/kernel'
 import type {
+  ChildrenReport,
+  EventReport,
   JobLabels,
   JobMethod,
   MissingNode,
@@ -61,6 +63,16 @@ export interface JobGroups extends Pick<JobPage, 'missing' | 'isRestricted'> {
   readonly groups: readonly { readonly group: string | null; readonly count: number }[]
   /** Set if some jobs or groups were not counted. */
   readonly isPartial?: boolean | undefined
+}
+
+/** The events with one id. */
+export interface JobEvents extends Pick<JobPage, 'missing' | 'isRestricted'> {
+  readonly events: readonly EventReport<KeptJob>[]
+}
+
+/** The children of one job. */
+export interface JobChildren extends Pick<JobPage, 'isRestricted'> {
+  readonly calls: readonly ChildrenReport<KeptJob>[]
 }
 
 /** The methods that can have jobs. */

@@ -23,6 +23,9 @@ const scopeOfField: Readonly<Record<keyof KeptJob, 'read' | 'payloads'>> = {
   state: 'read',
   node: 'read',
   worker: 'read',
+  // `visibleFields` hides the id of an event.
+  cause: 'read',
+  isWaitingForChildren: 'read',
   priority: 'read',
   attempts: 'read',
   deliveriesMax: 'read',
@@ -74,12 +77,19 @@ export function redactSchedule(schedule: ScheduleStatus): ScheduleStatus {
 
 export function visibleFields<Row extends KeptJob>(job: Row, scope: 'read' | 'payloads'): Row {
   const shown = fields.filter((name) => scope === 'payloads' || scopeOfField[name] === 'read')
-  return Object.fromEntries(shown.map((name) => [name, job[name]])) as unknown as Row
+  const row = Object.fromEntries(shown.map((name) => [name, job[name]])) as unknown as Row
+  const event = scope === 'read' ? eventWithId(job) : undefined
+  return event === undefined ? row : { ...row, cause: { event } }
+}
+
+function eventWithId({ cause }: KeptJob): string | undefined {
+  return cause !== undefined && 'id' in cause && cause.id !== undefined ? cause.event : undefined
 }
 
 export function hasApplicationData(job: KeptJob): boolean {
   return (
     job.failures.length > 0 ||
+    eventWithId(job) !== undefined ||
     fields.some((name) => scopeOfField[name] === 'payloads' && job[name] !== undefined)
   )
 }

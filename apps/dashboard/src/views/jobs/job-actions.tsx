@@ -23,7 +23,6 @@ interface JobActionsProps {
 export function JobActions({ jobs, state, action }: JobActionsProps) {
   if (state === 'completed' || state === 'cancelled') return null
   const what = plural(jobs.length, 'job')
-  const retryVerb = retryVerbs[state]
   const verb = state === 'running' ? 'Stop' : state === 'dead' ? 'Delete' : 'Cancel'
   const remove = () =>
     action.propose({
@@ -33,17 +32,22 @@ export function JobActions({ jobs, state, action }: JobActionsProps) {
           ? `A stopped job is not retried. Its handler's signal aborts and its slot is freed, but code that ignores the signal runs on. ${keptNote}`
           : state === 'dead'
             ? 'This cannot be undone.'
-            : `This removes jobs from the queue, and cannot be undone. ${keptNote}`,
+            : `This removes jobs and their waiting children from the queue, and cannot be undone. ${keptNote}`,
       verb: verb === 'Delete' ? `Delete ${what} permanently` : `${verb} ${what}`,
       act: () => applyToEach(jobs, deleteJob, pastTense[verb]),
     })
-  const retry = () => action.run(() => applyToEach(jobs, retryJob, 'Requested a run of'))
   return (
     <>
-      {retryVerb && action.button(retryVerb, retry, jobs.length === 0)}
+      <RetryButton {...{ jobs, state, action }} />
       {action.button(`${verb}…`, remove, jobs.length === 0)}
     </>
   )
+}
+
+export function RetryButton({ jobs, state, action }: JobActionsProps) {
+  const verb = retryVerbs[state]
+  const retry = () => action.run(() => applyToEach(jobs, retryJob, 'Requested a run of'))
+  return <>{verb && action.button(verb, retry, jobs.length === 0)}</>
 }
 
 async function applyToEach(

@@ -9,6 +9,8 @@ import { durationOf, stateName } from '../../summaries/jobs.ts'
 import { PollProblem, type ViewProps } from '../view.tsx'
 import { JobActions } from './job-actions.tsx'
 import { JobOutput, JobPayload, Terms } from './job-data.tsx'
+import { JobChildrenPanel } from './job-families.tsx'
+import { CauseLink } from './job-link.tsx'
 import { jobsHash } from './jobs-hash.ts'
 import { RescheduleForm } from './reschedule-form.tsx'
 
@@ -77,7 +79,8 @@ export function JobDrawer({ messageId, view, onChange }: JobDrawerProps) {
       {action.panel}
       {job !== null && !polled.isNotFound && (
         <div class={error === null ? undefined : 'is-old'}>
-          <Facts job={job} report={view.report} />
+          <Facts {...{ job, view }} />
+          <JobChildrenPanel key={job.state} {...{ job, view }} />
           {view.canViewPayloads && <JobOutput key={`${job.state} ${job.attempts}`} job={job} />}
           <Failures job={job} nowMs={view.report.atMs} />
           {view.canViewPayloads ? (
@@ -112,7 +115,7 @@ function useCloseLink() {
   return link
 }
 
-function Facts({ job, report }: { job: Job; report: ViewProps['report'] }) {
+function Facts({ job, view: { report, query } }: { job: Job; view: ViewProps }) {
   const { atMs: nowMs, nodes } = report
   const { state, attempts, deliveriesMax, runAtMs, worker, finishedMs, group, scheduleId } = job
   const startedMs = job.firstStartedMs ?? job.startedMs
@@ -120,6 +123,7 @@ function Facts({ job, report }: { job: Job; report: ViewProps['report'] }) {
   const durationMs = useMemo(() => durationOf(job, nowMs), [job])
   const facts = {
     State: stateName(job, nodes),
+    ...(job.cause && { Cause: <CauseLink cause={job.cause} query={query} /> }),
     ...(group && { Group: <a href={jobsHash({ group, state })}>{group}</a> }),
     ...(scheduleId && { Schedule: <a href={jobsHash({ scheduleId, state })}>{scheduleId}</a> }),
     ...(worker !== undefined && { Worker: worker }),

@@ -20,3 +20,20 @@ export function JobLink({ name, job, query }: JobLinkProps) {
     </a>
   )
 }
+
+/** Opens a job's parent, or the search for its event. An event without an id can only be named. */
+export function CauseLink({
+  cause,
+  query,
+}: {
+  cause: NonNullable<Job['cause']>
+  query: URLSearchParams
+}) {
+  if ('parent' in cause) return <a href={jobsHash({ job: cause.parent }, query)}>parent job</a>
+  const { event, id } = cause
+  return (
+    <>
+      event {event} {id !== undefined && <a href={jobsHash({ find: id })}>{id}</a>}
+    </>
+  )
+}

@@ -4,11 +4,13 @@ import { duration } from '../../format/quantities.ts'
 import { moment } from '../../format/times.ts'
 import type { JobFilter, Tab } from '../../live/job-filter.ts'
 import type { Job } from '../../live/jobs.ts'
+import type { Action } from '../../parts/action.tsx'
 import { Amount } from '../../parts/amount.tsx'
 import { Name } from '../../parts/node-name.tsx'
 import { durationOf, isInterrupted, queueName, stateName } from '../../summaries/jobs.ts'
 import type { ViewProps } from '../view.tsx'
-import { JobLink } from './job-link.tsx'
+import { RetryButton } from './job-actions.tsx'
+import { CauseLink, JobLink } from './job-link.tsx'
 import { jobsHash } from './jobs-hash.ts'
 
 const colours: Partial<Record<Job['state'], string>> = {
@@ -23,11 +25,23 @@ interface JobTableProps {
   readonly within?: JobFilter & { readonly state: Tab }
   readonly selected?: readonly Job[]
   readonly select?: ((ids: readonly string[]) => void) | null
+  /** The rows have one cause, which they do not repeat. */
+  readonly isFamily?: boolean
+  /** Gives each failed job a button that retries it. */
+  readonly action?: Action
   readonly view: ViewProps
 }
 
 /** The rows of a list or a search. A column that no job fills is left out. */
-export function JobTable({ jobs, within, selected = [], select, view }: JobTableProps) {
+export function JobTable({
+  jobs,
+  within,
+  selected = [],
+  select,
+  isFamily,
+  action,
+  view,
+}: JobTableProps) {
   // A job may have finished since it was read, so its duration must not keep growing.
   const nowMs = useMemo(() => view.report.atMs, [jobs])
   const checkbox = (label: string, own: readonly Job[]) => {
@@ -84,9 +98,18 @@ export function JobTable({ jobs, within, selected = [], select, view }: JobTable
                     <a href={linkTo({ scheduleId: job.scheduleId })}>{job.scheduleId}</a>
                   </span>
                 )}
+                {job.cause && !isFamily && (
+                  <span class="soft">
+                    {' '}
+                    from <CauseLink cause={job.cause} query={view.query} />
+                  </span>
+                )}
                 {job.preview && <small class="preview">{job.preview}</small>}
                 {state !== 'completed' && (
                   <small class={colours[state]}>{job.failures.at(-1)?.message}</small>
+                )}
+                {action && (state === 'dead' || state === 'retrying') && (
+                  <RetryButton jobs={[job]} {...{ state, action }} />
                 )}
               </td>
               {hasGroups && (

@@ -1,4 +1,4 @@
-import type { JobMatches, JobMethods } from '@nodosum/admin'
+import type { JobEvents, JobMatches, JobMethods } from '@nodosum/admin'
 import { useEffect } from 'preact/hooks'
 import { list } from '../../format/names.ts'
 import { wasTyped } from '../../live/navigation.ts'
@@ -10,10 +10,13 @@ import { Banner } from '../../sections/banner.tsx'
 import { missingNotice, queueName, restrictedNotice } from '../../summaries/jobs.ts'
 import { searchSummary } from '../../summaries/search.ts'
 import { PollProblem, type ViewProps } from '../view.tsx'
+import { EventResults } from './job-families.tsx'
 import { JobTable } from './job-table.tsx'
 import { jobsHash } from './jobs-hash.ts'
 
 const sectionId = 'job-search'
+const eventsIntervalMs = 2_000
+const eventsPauseFactor = 10
 
 interface SearchResultsProps {
   readonly text: string
@@ -21,13 +24,20 @@ interface SearchResultsProps {
   readonly view: ViewProps
 }
 
-/** The jobs whose id, group or schedule is the text, and the methods whose name contains it. */
+/** The events and jobs whose id, group or schedule is the text, and the methods whose name contains it. */
 export function SearchResults({ text, methods, view }: SearchResultsProps) {
   const { query } = view
   const polled = usePolled<JobMatches>(
     withQuery('job-search', { id: text, related: 'true', previews: 'true' }),
     once,
   )
+  const polledEvents = usePolled<JobEvents>(
+    view.canViewPayloads ? withQuery('job-events', { id: text }) : null,
+    eventsIntervalMs,
+    eventsPauseFactor,
+  )
+  const { events = [] } = polledEvents.data ?? {}
+  const isComplete = polled.data !== null && (polledEvents.data !== null || !view.canViewPayloads)
   const {
     jobs = [],
     missingScope,
@@ -55,16 +65,18 @@ export function SearchResults({ text, methods, view }: SearchResultsProps) {
   useEffect(() => {
     if (!wasTyped()) document.getElementById(sectionId)?.scrollIntoView({ block: 'nearest' })
   }, [polled.data])
-  const pending = polled.error === null ? 'Searching…' : 'The search failed.'
+  const pending =
+    (polled.error ?? polledEvents.error) === null ? 'Searching…' : 'The search failed.'
   const notices = [missingNotice(missing), isRestricted && restrictedNotice]
   return (
     <Section
       id={sectionId}
       title="Search"
       summary={
-        polled.data === null
+        !isComplete
           ? pending
           : searchSummary(name, {
+              events: events.length,
               jobs: jobs.length,
               methods: queues.length,
               hasMore,
@@ -79,6 +91,7 @@ export function SearchResults({ text, methods, view }: SearchResultsProps) {
     >
       <PollProblem what="the jobs" polled={polled} />
       {notices.map((notice) => notice && <Banner key={notice.title} notice={notice} />)}
+      <EventResults polled={polledEvents} view={view} />
       {shown.length > 0 && (
         <p class="buttons">
           {shown.map(({ title, href }) => (
@@ -91,10 +104,10 @@ export function SearchResults({ text, methods, view }: SearchResultsProps) {
         </p>
       )}
       {jobs.length > 0 && <JobTable {...{ jobs, view }} />}
-      {polled.data !== null && jobs.length + queues.length === 0 && (
+      {isComplete && events.length + jobs.length + queues.length === 0 && (
         <p>
           An id, a group or a schedule must match in full. A finished job is kept only for its
-          method's keepMs.
+          method's keepMs, and an event only if it was emitted with an id.
         </p>
       )}
       {incomplete.length > 0 && (

@@ -44,11 +44,8 @@ export function selectionOf(
   { id, group, scheduleId, sinceMs, untilMs }: Filters,
   scopes: readonly Scope[],
 ): JobSelection {
-  // A match would tell the caller to which tenant a job belongs.
-  if ((group ?? scheduleId) !== undefined && !scopes.includes('payloads')) {
-    const detail = `A filter by group or schedule also requires the payloads scope; you have ${scopes.join(', ')}. One token can be set for several scopes.`
-    throw new Problem(403, 'Forbidden', { code: 'ERR_NODOSUM_ACCESS_DENIED', detail })
-  }
+  if ((group ?? scheduleId) !== undefined)
+    requirePayloadsScope('A filter by group or schedule', scopes)
   return {
     ...(id !== undefined && { id }),
     ...(group !== undefined && { group }),
@@ -56,4 +53,11 @@ export function selectionOf(
     ...(sinceMs !== undefined && { since: new Date(sinceMs) }),
     ...(untilMs !== undefined && { until: new Date(untilMs) }),
   }
+}
+
+/** For a search whose match would tell the caller whose a job is. @throws Problem */
+export function requirePayloadsScope(what: string, scopes: readonly Scope[]): void {
+  if (scopes.includes('payloads')) return
+  const detail = `${what} also requires the payloads scope; you have ${scopes.join(', ')}. One token can be set for several scopes.`
+  throw new Problem(403, 'Forbidden', { code: 'ERR_NODOSUM_ACCESS_DENIED', detail })
 }

@@ -12,6 +12,11 @@ import { failedStores } from './job-gaps.ts'
 /** A preview needs the whole payload decoded, so this bounds the cost of a page. */
 const previewedBytesMax = 32_768
 
+/** Trims an id that was pasted from a log or from JSON. */
+export function withoutQuotes(id: string): string {
+  return id.trim().replace(/^(["'`])(.*)\1,?$/, '$2')
+}
+
 export async function requireJob(service: AdminService, id: string): Promise<KeptJob> {
   return (await findJob(service, id)) ?? unknownJob(service, id)
 }

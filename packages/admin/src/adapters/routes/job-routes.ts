@@ -12,6 +12,7 @@ import type { ClusterJobs } from '../../ports.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { jsonDescription, toJson } from '../json-values.ts'
 import { Problem } from '../problem.ts'
+import { jobFamilyRoutes } from './job-family-routes.ts'
 import { maxDateMs } from './job-filters.ts'
 import { outsidersOf, restriction } from './job-gaps.ts'
 import { jobListRoutes } from './job-list-routes.ts'
@@ -181,6 +182,7 @@ export function jobRoutes(service: AdminService): readonly ApiRoute[] {
       run: ({ path: { message = '' } }) =>
         changeJob(service, message, (jobs) => jobs.runNow(message)),
     }),
+    ...jobFamilyRoutes(service),
     ...jobListRoutes(service),
     ...jobSearchRoutes(service),
   ]

@@ -73,6 +73,14 @@ export const keptJob: z.ZodType<KeptJob> = z.object({
   node: z.string().describe('The node that read the job from its store'),
   worker: z.string().optional().describe('The node that runs the attempt, if it is known'),
   startedMs: at.optional().describe('When that attempt started'),
+  cause: z
+    .object({
+      event: z.string(),
+      id: z.string().optional().describe('Only with the payloads scope'),
+    })
+    .or(z.object({ parent: z.string().describe('A message id') }))
+    .optional(),
+  isWaitingForChildren: z.literal(true).optional(),
   priority: z.int(),
   attempts: z.int(),
   deliveriesMax: z.int().nullable(),

@@ -5,7 +5,7 @@ import { redactJobs } from '../../driver/job-redaction.ts'
 import { type ApiRoute, apiRoute } from '../api-route.ts'
 import { labelBytesMax } from './job-filters.ts'
 import { failedStores, restriction } from './job-gaps.ts'
-import { findJob, listJobs } from './job-lookup.ts'
+import { findJob, listJobs, withoutQuotes } from './job-lookup.ts'
 import { flag, isRestricted, keptJob, methodName, missing } from './job-schemas.ts'
 
 /** An own id is stored as a hash with its method, so each method costs a lookup. */
@@ -121,7 +121,7 @@ async function search(
   query: SearchQuery,
   mayReadLabels: boolean,
 ): Promise<JobMatches> {
-  const bare = query.id.trim().replace(/^(["'`])(.*)\1,?$/, '$2')
+  const bare = withoutQuotes(query.id)
   if (bare === '') return { jobs: [], incomplete: [] }
   const byMessageId = await findJob(service, bare)
   if (byMessageId !== null) return { jobs: [byMessageId], incomplete: [] }
