@@ -3,8 +3,9 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { postgresStore } from '@nodosum/store'
-import { contract, createNode, type EnqueueOptions, event, job } from 'nodosum'
+import { contract, createNode, type EnqueueOptions, event, type JobContext, job } from 'nodosum'
 import pg from 'pg'
+import { z } from 'zod'
 import { answerParent } from '../child.ts'
 import { dispatch, type OrderOf } from '../orders.ts'
 import { SharedJournal } from '../shared-journal.ts'
@@ -53,6 +54,8 @@ const methods = {
   mail: mails.mail,
 }
 
+const albums = contract('albums', { album: job({ payload: z.array(Task), ...retries }) })
+
 const placed = event('orders.placed', { payload: Task })
 const contractOf = (subscriber: Subscriber) =>
   contract(subscriber, { handle: job({ on: placed, ...retries }) })
@@ -96,6 +99,12 @@ const awaitWebhook = journaled(async (task) => {
   return rowCount === 0 ? hourMs : null
 })
 
+/** The first task is the parent's own, which it runs after its children. */
+async function album([own, ...pages]: Task[], context: JobContext<never>): Promise<void> {
+  await context.children('pages', mails.mail, () => pages)
+  await run(own as Task, context)
+}
+
 const slots = { handlerConcurrencyMax: 8 }
 const node = await createNode({
   cluster: 'shop',
@@ -110,6 +119,8 @@ const node = await createNode({
     imports.implement({ page: run, image: run }, slots),
     payments.implement({ payment: awaitWebhook }, slots),
     mails.implement({ mail: run }, slots),
+    // A worker of the last release runs children, but no parent.
+    ...('keepMs' in placed ? [albums.implement({ album })] : []),
     ...runs.map((name) =>
       contractOf(name).implement({ handle: (task, context) => run(jobOf(task, name), context) }),
     ),
@@ -141,12 +152,12 @@ async function wake(name: string, id: string): Promise<boolean> {
 }
 
 async function emit(task: Task, ending: Ending): Promise<unknown> {
-  const { orderingKey } = task
-  if (ending === 'no transaction') return await node.emit(placed, task, { orderingKey })
+  const options = { orderingKey: task.orderingKey, ...(task.hasId && { id: task.name }) }
+  if (ending === 'no transaction') return await node.emit(placed, task, options)
   const transaction = await pool.connect()
   try {
     await transaction.query('BEGIN')
-    await node.emit(placed, task, { orderingKey, transaction })
+    await node.emit(placed, task, { ...options, transaction })
     if (ending === 'stays open') return null
     await transaction.query(ending)
   } catch (error) {
@@ -165,6 +176,10 @@ const orders = {
     const { id } = await node.enqueue(methods[method], task, all)
     journal.append(nodeId, { event: 'accepted', method, task })
     return id
+  },
+  async album({ tasks }: { tasks: Task[] }): Promise<void> {
+    await node.enqueue(albums.album, tasks)
+    for (const task of tasks) journal.append(nodeId, { event: 'accepted', method: 'mail', task })
   },
   async emit({ task, ending }: { task: Task; ending: Ending }): Promise<void> {
     await emit(task, ending)

@@ -15,6 +15,8 @@ export const Task = z.object({
   /** How the first run ends. One that hangs ends only with its process. */
   firstRun: z.enum(['fails', 'postpones', 'hangs']).optional(),
   runMs: z.number().optional(),
+  /** An event has its name as its id. */
+  hasId: z.boolean().optional(),
 })
 export type Task = z.infer<typeof Task>
 

@@ -49,6 +49,13 @@ export const cases: Readonly<Record<string, Test>> = {
       past.findLastIndex(answered('resume', /./)),
   'jobs wait for more than a week': (event) => event.type === 'days passed',
   'jobs come back to a crowded queue': (event) => event.type === 'ran in a crowd',
+  "an event's id is repeated": (event) => event.type === 'emitted' && event.status === 'kept',
+  'a parent outlives a dead child': (event) =>
+    event.type === 'parent got' && event.results.includes(null),
+  'a parent outlives a kill': (event, past) =>
+    event.type === 'parent got' &&
+    past.findLastIndex(({ type }) => type === 'kill') >
+      past.findIndex((one) => 'family' in one && one.family === event.family),
   'an idempotency key is repeated': (event, past) =>
     answered('repeat a key', /./)(event) && past.some(answered('repeat a key', /./)),
 }

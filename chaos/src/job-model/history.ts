@@ -1,4 +1,5 @@
 /** What the callers and the handlers have seen. The rules read nothing else. */
+import type { FamilyFact } from './families.ts'
 
 /** Each enqueue has its own `job` number, which is in its payload. */
 export interface Enqueue {
@@ -56,6 +57,7 @@ export type RunEvent = RunFact & { id: string; job: number; node: string; attemp
 
 export type Fact =
   | RunEvent
+  | FamilyFact
   | { type: 'call' | 'answer'; call: Call }
   | { type: 'deploy' | 'kill'; node: string }
   | { type: 'lined up'; entry: number; name: string; priority: number }

@@ -71,6 +71,14 @@ const restart = fc.record({
   upon: oneOf('start', 'step began', 'step threw', 'step threw', 'end'),
 })
 
+const familyCall = fc.record({
+  verb: oneOf('emit', 'start a parent', 'start a parent', 'cancel a parent'),
+  afterMs: caller.afterMs,
+  id: oneOf('first order', 'second order'),
+  /** For each child, whether it dies. */
+  deaths: fc.array(oneOf(false, false, false, true), { maxLength: 4, size: 'max' }),
+})
+
 const upTo = <Item>(maxLength: number, item: fc.Arbitrary<Item>) =>
   fc.array(item, { maxLength, size: 'max' })
 
@@ -86,6 +94,7 @@ export const plans = fc.record({
   crowd: upTo(5, fc.record({ how: oneOf('postpones', 'fails'), hasOwnId: fc.boolean() })),
   /** How long the line-up stays paused, on virtual time. */
   pausedDays: oneOf(0, 8),
+  families: fc.tuple(upTo(4, familyCall), upTo(4, familyCall)),
 })
 
 type ValueOf<Source> = Source extends fc.Arbitrary<infer Value> ? Value : never

@@ -4,6 +4,7 @@ import { createTestCluster, type TestCluster } from 'nodosum/testing'
 import { applicationsOf, crowded, serial } from './app.ts'
 import { act, type Caller, intervene } from './callers.ts'
 import type { Database } from './databases.ts'
+import { callFamily, familiesOf, subscribers } from './families.ts'
 import type { Answer, Call, Event, Fact, Request, Violation } from './history.ts'
 import { lineViolations } from './linearize.ts'
 import { hourMs, orderingKeys, type Plan } from './plan.ts'
@@ -96,7 +97,8 @@ class PlanRun implements Caller {
   }
 
   async #followPlan(): Promise<void> {
-    const { callers, interventions, restarts, lineUp, crowd, pausedDays } = this.#plan
+    const { callers, interventions, restarts, lineUp, crowd, pausedDays, families } = this.#plan
+    const recorder = { draw: this.draw, record: (fact: Fact) => this.#record(fact) }
     if (lineUp.length > 2) {
       await this.#cluster.run(this.#lineUp())
       if (pausedDays > 0 && this.database.time === 'virtual') await this.#passDays(pausedDays)
@@ -106,6 +108,9 @@ class PlanRun implements Caller {
     const traffic = Promise.all([
       ...callers.map((actions) => this.#inTurn(actions, act)),
       this.#inTurn(interventions, intervene),
+      ...families.map((calls) =>
+        this.#inTurn(calls, (_, call) => callFamily(this.#cluster.node('web'), call, recorder)),
+      ),
     ])
     for (const restart of restarts) await this.#restart(restart)
     await this.#cluster.run(traffic)
@@ -157,7 +162,8 @@ class PlanRun implements Caller {
     const host = { node, slots: this.#plan.slots, database, sleep, draw, record }
     return {
       ...connection.options,
-      applications: applicationsOf(host),
+      subscribers,
+      applications: [...applicationsOf(host), ...(node === 'web' ? [] : familiesOf(host))],
       // On a busy machine, the test cluster's quick failure detector would add deaths that the plan lacks.
       ...(database.time === 'real' && {
         layers: {

@@ -1,4 +1,5 @@
 /** The rules for steps, attempts and idempotency keys, which need no search. */
+import { familyRule } from './families.ts'
 import type { Event, RunEvent, Violation } from './history.ts'
 
 type OfRun = Event & RunEvent
@@ -12,7 +13,8 @@ export const staleEntry = -1
 
 export function runViolations(history: readonly Event[]): Violation[] {
   return history.flatMap((event, at) => {
-    const rule = ruleBrokenBy(event, history.slice(0, at))
+    const past = history.slice(0, at)
+    const rule = familyRule(event, past) ?? ruleBrokenBy(event, past)
     return rule === null ? [] : [{ rule, at }]
   })
 }

@@ -2,7 +2,7 @@
 import { expect } from 'vitest'
 import { until } from './clock.ts'
 import { type Guarantee, needsStore } from './guarantee.ts'
-import { databaseOf, hasDatabase } from './job-guarantees.ts'
+import { databaseOf, hasDatabase, needsDatabase } from './job-guarantees.ts'
 import type { Scene } from './scene.ts'
 import { placed } from './shop.ts'
 
@@ -27,6 +27,22 @@ export const eventGuarantees = [
       if (!(await emitInTransaction(scene, committed, 'COMMIT'))) return
       await handled(scene, committed)
       scene.audit(() => expect(runsOf(scene, committed)).toEqual([1, 1]))
+    },
+  },
+  {
+    name: 'an event that is repeated with its id runs each subscriber once, and keeps their outcomes',
+    rejection: needsDatabase,
+    async check(scene) {
+      const [order, id] = [newOrder(scene), scene.newId()]
+      const emit = () => scene.attemptFrom(scene.sender, scene.node.emit(placed, order, { id }))
+      if (!(await emit())) return
+      await handled(scene, order)
+      expect((await emit())?.[0]?.status ?? 'kept').toBe('kept')
+      await until('both outcomes are kept', async () => {
+        const found = await scene.attempt(scene.cluster.sender.node.jobs.ofEvent(placed, id))
+        return found?.jobs.map(({ state }) => state).join() === 'completed,completed'
+      })
+      scene.audit(() => expect(runsOf(scene, order)).toEqual([1, 1]))
     },
   },
 ] as const satisfies readonly Guarantee[]

@@ -146,6 +146,24 @@ export const jobGuarantees = [
     },
   },
   {
+    name: 'a parent gets the results of its children in order, and each of them runs once',
+    // A worker of the last release has no `children`. `../job-faults` runs children on such workers.
+    appliesTo: (setup) => hasDatabase(setup) && setup.history !== 'mixed releases',
+    async check(scene) {
+      const { node, cluster } = scene
+      const ran: number[] = []
+      let results: unknown
+      const payloads = [0, 1, 2].map((at) => cluster.tasks.payloadFor(() => ran.push(at) && at))
+      const payload = cluster.tasks.payloadFor(async ({ children }) => {
+        results = await children('all', tasks.run, () => payloads)
+      })
+      if (!(await scene.attemptFrom(scene.sender, node.enqueue(tasks.run, payload)))) return
+      await until('the parent has finished', () => results !== undefined)
+      expect(results).toEqual([0, 1, 2])
+      scene.audit(() => expect(ran.sort()).toEqual([0, 1, 2]))
+    },
+  },
+  {
     name: 'a stored schedule that every node sets has one job for each tick, until it is removed',
     rejection: needsDatabase,
     needsSameNodes: true,
