@@ -1,6 +1,6 @@
 /** The counterparts of Nodosum's job calls in BullMQ on Redis. */
 import { strictEqual } from 'node:assert'
-import { type Job as BullJob, Queue, UnrecoverableError, Worker } from 'bullmq'
+import { type Job as BullJob, FlowProducer, Queue, UnrecoverableError, Worker } from 'bullmq'
 import { Redis } from 'ioredis'
 import type { JobCall } from '../src/jobs/call-cases.ts'
 import {
@@ -52,8 +52,34 @@ export function calls({ port }: QueueSettings): CallScript {
       { connection, concurrency: workerSlots },
     )
 
+  /** Resolves with the number of right results. */
+  async function runFlow(size: number): Promise<number> {
+    const right = Promise.withResolvers<number>()
+    const worker = new Worker<Job>(
+      'family',
+      async (job) => {
+        if (job.name === 'parent')
+          return right.resolve(new Set(Object.values(await job.getChildrenValues())).size)
+        handled.add(job.data.id)
+        return job.data.id
+      },
+      { connection, concurrency: workerSlots },
+    )
+    const children = jobsOf(size, text).map((data) => ({
+      name: 'child',
+      queueName: 'family',
+      data,
+    }))
+    await new FlowProducer({ connection }).add({ name: 'parent', queueName: 'family', children })
+    await right.promise
+    await worker.close()
+    await handled.take(size, async () => true)
+    return right.promise
+  }
+
   return async (work, meter) => {
     const { size } = work
+    if (work.script === 'children') return meter.perJob('child', size, () => runFlow(size))
     const { calls: count, jobs, largeJobs } = countsOf(work)
     const list = (call: JobCall, state: 'waiting' | 'failed', isAscending: boolean) =>
       meter.perCall(

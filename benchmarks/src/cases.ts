@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Case } from './case.ts'
 import { callCases, deadJobCases } from './jobs/call-cases.ts'
+import { childrenCases } from './jobs/children-cases.ts'
 import { eventCases } from './jobs/event-cases.ts'
 import { jobSubjects } from './jobs/job-subjects.ts'
 import { postgresProgram } from './jobs/servers.ts'
@@ -336,6 +337,7 @@ export const cases: readonly Case[] = [
   ...jobCases,
   ...callCases,
   ...eventCases,
+  ...childrenCases,
   ...redisCases,
 ]
 

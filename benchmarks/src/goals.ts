@@ -2,6 +2,7 @@
 import { lastRelease } from '../../tools/test-support/src/last-release.ts'
 import type { Goal } from './goal.ts'
 import { callGoals } from './jobs/call-cases.ts'
+import { childrenGoals } from './jobs/children-cases.ts'
 import { eventGoals } from './jobs/event-cases.ts'
 import { type CaseResult, median, quantile } from './statistics.ts'
 
@@ -344,6 +345,7 @@ export const goals: readonly Goal[] = [
   },
   ...callGoals,
   ...eventGoals,
+  ...childrenGoals,
   {
     title: 'plain publish to two subscribers ÷ Redis pub/sub',
     of: 'nodosum-publish-bytes',

@@ -3,6 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { linkCases, redisCases } from './cases.ts'
 import { callCases } from './jobs/call-cases.ts'
+import { childrenCases } from './jobs/children-cases.ts'
 import { eventCases } from './jobs/event-cases.ts'
 import type { Report } from './statistics.ts'
 
@@ -30,6 +31,7 @@ export type Part =
   | 'tenants'
   | 'schedules'
   | 'events'
+  | 'children'
   | 'jetstream'
   | 'locks'
   | 'redis'
@@ -68,6 +70,7 @@ const casesByPart: Readonly<Record<Part, readonly string[]>> = {
   tenants: ['limited-tenant', 'small-tenants', 'small-tenants-alone'],
   schedules: ['stored-schedules-idle', 'stored-schedules-due', 'declared-schedules-idle'],
   events: eventCases.map(({ name }) => name),
+  children: childrenCases.map(({ name }) => name),
   jetstream: ['h2-stored-64', 'jetstream-stored-64'],
   locks: product(['h2', 'etcd', 'postgres', 'postgres-rows'], ['lock-64']),
   redis: redisCases.map(({ name }) => name),

@@ -116,9 +116,10 @@ export interface JobCallsWork {
    * - `calls`: all calls, with a backlog of `size` jobs.
    * - `dead`: only the last failure and the retry of that backlog.
    * - `steps`, `postponed-steps`: one job with `size` steps, whose statements are counted.
-   * - `emit`: `size` events for `subscribers`, each in a transaction whose statements are counted.
+   * - `emit`: `size` events for `subscribers`, each in a transaction whose statements are counted. `emit-id` gives each an id.
+   * - `children`: one job with `size` children, whose results it adds up.
    */
-  readonly script: 'calls' | 'dead' | 'steps' | 'postponed-steps' | 'emit'
+  readonly script: 'calls' | 'dead' | 'steps' | 'postponed-steps' | 'emit' | 'emit-id' | 'children'
   readonly size: number
   readonly subscribers?: number
 }

@@ -1,6 +1,7 @@
 /** Times job calls: the CPU time of this process and of its database server. */
 import { strictEqual } from 'node:assert'
 import { setTimeout as sleep } from 'node:timers/promises'
+import pg from 'pg'
 import { familyCpuUsOf } from '../process-usage.ts'
 import type { JobCallsWork } from '../subject.ts'
 import type { JobCall } from './call-cases.ts'
@@ -18,6 +19,24 @@ export function countsOf({ size }: JobCallsWork): Record<'calls' | 'jobs' | 'lar
 export const largeBytes = 100_000
 export const pageSize = 20
 
+/** Counts the statements of all of this process's connections. */
+export async function statementsOf(run: () => Promise<void>): Promise<number> {
+  const { prototype } = pg.Client
+  // oxlint-disable-next-line typescript/unbound-method -- the proxy passes `this` on
+  const { query } = prototype
+  let statements = 0
+  prototype.query = new Proxy(query, {
+    apply(target, client, args) {
+      statements += 1
+      return Reflect.apply(target, client, args)
+    },
+  })
+  await run().finally(() => {
+    prototype.query = query
+  })
+  return statements
+}
+
 export class CallMeter {
   /** CPU time in µs, per job or per call. */
   readonly costs: Record<string, number> = {}
@@ -30,7 +49,11 @@ export class CallMeter {
   }
 
   /** @param run resolves with the number of jobs that it has covered, which must be `jobs` */
-  async perJob(call: JobCall, jobs: number, run: () => Promise<number | undefined>): Promise<void> {
+  async perJob(
+    call: JobCall | 'child',
+    jobs: number,
+    run: () => Promise<number | undefined>,
+  ): Promise<void> {
     const serverBeforeUs = this.#serverUs()
     const before = process.cpuUsage()
     const covered = await run()

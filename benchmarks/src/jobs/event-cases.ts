@@ -9,7 +9,9 @@ import { jobSubjects } from './job-subjects.ts'
 const compared = Object.entries(jobSubjects).filter(
   ([, { subscribers }]) => subscribers !== undefined,
 )
-const countedSubscribers = [1, 10]
+const counted = (['emit', 'emit-id'] as const).flatMap((script) =>
+  [1, 10].map((subscribers) => ({ script, subscribers })),
+)
 
 export const eventCases: readonly Case[] = [
   ...compared.map(
@@ -23,25 +25,33 @@ export const eventCases: readonly Case[] = [
       work: { kind: 'jobs', ms: 1_250, bytes: 128, inFlight: eventCallers, isBulk: false },
     }),
   ),
-  ...countedSubscribers.map(
-    (subscribers): Case => ({
-      name: `postgres-emit-${subscribers}`,
+  ...counted.map(
+    ({ script, subscribers }): Case => ({
+      name: `postgres-${script}-${subscribers}`,
       subject: 'postgres-transaction-events',
       group: 'emit-statements',
       isPeer: false,
       isVariant: true,
       unit: 'statements/event',
-      work: { kind: 'job-calls', script: 'emit', size: 20, subscribers },
+      work: { kind: 'job-calls', script, size: 20, subscribers },
     }),
   ),
 ]
 
 export const eventGoals: readonly Goal[] = [
-  ...countedSubscribers.map((count) => ({
-    title: `statements of \`emit\` in the caller's transaction, with ${count} subscriber${count === 1 ? '' : 's'}`,
-    of: `postgres-emit-${count}`,
+  ...counted.map(({ script, subscribers: count }) => ({
+    title: `statements of \`emit\` in the caller's transaction, with ${count} subscriber${count === 1 ? '' : 's'}${script === 'emit' ? '' : ' and an id'}`,
+    of: `postgres-${script}-${count}`,
     atMost: 1,
   })),
+  {
+    title: 'CPU time per event with an id ÷ without',
+    of: 'postgres-id-events',
+    to: 'postgres-events',
+    metric: 'cpuUsPerMessage',
+    atMost: 2.5,
+    aim: 1.2,
+  },
   {
     title: "CPU time per event ÷ pg-boss's `publish`",
     of: 'postgres-events',

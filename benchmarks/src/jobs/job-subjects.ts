@@ -29,8 +29,8 @@ export async function loadPeer<Queue = JobQueue>(name: string, queue = 'jobQueue
 
 const retriedJobs = 250_000
 const events = { server: 'postgres', works: [], subscribers: eventSubscribers } as const
-const nodosumEvents = async (hasTransactions: boolean): Promise<JobQueue> =>
-  (await import('./nodosum-events.ts')).nodosumEvents(hasTransactions)
+const nodosumEvents = async (kind: 'plain' | 'transaction' | 'id'): Promise<JobQueue> =>
+  (await import('./nodosum-events.ts')).nodosumEvents(kind)
 
 export const jobSubjects: Readonly<Record<string, JobSubject>> = {
   sqlite: {
@@ -135,7 +135,13 @@ export const jobSubjects: Readonly<Record<string, JobSubject>> = {
     ...events,
     title: '**Nodosum, PostgreSQL**',
     isPeer: false,
-    load: () => nodosumEvents(false),
+    load: () => nodosumEvents('plain'),
+  },
+  'postgres-id-events': {
+    ...events,
+    title: '**Nodosum, PostgreSQL**, with an id',
+    isPeer: false,
+    load: () => nodosumEvents('id'),
   },
   'pg-boss-events': {
     ...events,
@@ -154,7 +160,7 @@ export const jobSubjects: Readonly<Record<string, JobSubject>> = {
     ...events,
     title: '**Nodosum, PostgreSQL**, in a transaction',
     isPeer: false,
-    load: () => nodosumEvents(true),
+    load: () => nodosumEvents('transaction'),
   },
   'pg-boss-transaction-events': {
     ...events,

@@ -15,6 +15,7 @@ import {
   HandledJobs,
   largeBytes,
   pageSize,
+  statementsOf,
 } from './call-meter.ts'
 import {
   type Job,
@@ -24,6 +25,7 @@ import {
   postgresUrl,
   type QueueSettings,
 } from './job-queue.ts'
+import { runChildren } from './nodosum-children.ts'
 import { load, payload, prepareNode, type StoreKind } from './nodosum-queue.ts'
 
 const application = 'backlog'
@@ -52,24 +54,6 @@ async function admin<Answer>(node: Node, path: string, body?: object): Promise<A
 async function command<Answer>(node: Node, ...words: readonly string[]): Promise<Answer> {
   const args = ['-C', 'nodosum-source', cli, 'jobs', ...words, '--json', `--url=${node.adminUrl}`]
   return JSON.parse((await promisify(execFile)(process.execPath, args)).stdout)
-}
-
-/** Counts the statements of all of this process's connections. */
-async function statementsOf(run: () => Promise<void>): Promise<number> {
-  const { prototype } = pg.Client
-  // oxlint-disable-next-line typescript/unbound-method -- the proxy passes `this` on
-  const { query } = prototype
-  let statements = 0
-  prototype.query = new Proxy(query, {
-    apply(target, client, args) {
-      statements += 1
-      return Reflect.apply(target, client, args)
-    },
-  })
-  await run().finally(() => {
-    prototype.query = query
-  })
-  return statements
 }
 
 export async function nodosumCalls(
@@ -295,6 +279,7 @@ export async function nodosumCalls(
 
   return async (work, meter) => {
     const { script, size } = work
+    if (script === 'children') return withNode((node) => runChildren(node, size, meter))
     if (script === 'steps' || script === 'postponed-steps') {
       return withNode(async (node) => {
         meter.more.statements = await statementsOf(() => runSteps(node, work))

@@ -1,4 +1,5 @@
 import { contract, createNode, event, job } from 'nodosum'
+import type { JobCallsWork } from '../subject.ts'
 import { type CallScript, HandledJobs } from './call-meter.ts'
 import { startProxy } from './counting-proxy.ts'
 import {
@@ -25,13 +26,16 @@ async function startNode(settings: QueueSettings, count: number, handle?: (job: 
   return createNode({ ...(await prepareNode('postgres', settings)), subscribers, applications })
 }
 
-export function nodosumEvents(hasTransactions: boolean): JobQueue {
+export function nodosumEvents(kind: 'plain' | 'transaction' | 'id'): JobQueue {
   return {
     async startProducer(settings) {
       const node = await startNode(settings, eventSubscribers)
-      return hasTransactions
+      return kind === 'transaction'
         ? inTransactions(settings, (one, transaction) => node.emit(placed, one, { transaction }))
-        : { enqueue: (one) => node.emit(placed, one) }
+        : {
+            enqueue: (one) =>
+              node.emit(placed, one, kind === 'id' ? { id: `${one.id}` } : undefined),
+          }
     },
     async startWorker(settings, handle) {
       await startNode(settings, eventSubscribers, handle)
@@ -43,17 +47,20 @@ export function nodosumEvents(hasTransactions: boolean): JobQueue {
 export function emitStatements(settings: QueueSettings): CallScript {
   let script: CallScript | undefined
   return async (work, meter) => {
-    script ??= await startCounting(settings, work.subscribers ?? eventSubscribers)
+    script ??= await startCounting(settings, work)
     await script(work, meter)
   }
 }
 
-async function startCounting(settings: QueueSettings, subscribers: number): Promise<CallScript> {
+async function startCounting(
+  settings: QueueSettings,
+  { script, subscribers = eventSubscribers }: JobCallsWork,
+): Promise<CallScript> {
   const handled = new HandledJobs()
   const node = await startNode(settings, subscribers, ({ id }) => handled.add(id))
   const { port, totals } = await startProxy('postgres', settings.port)
   const { enqueue } = inTransactions({ ...settings, port }, (one, transaction) =>
-    node.emit(placed, one, { transaction }),
+    node.emit(placed, one, { transaction, id: script === 'emit-id' ? `${one.id}` : undefined }),
   )
   let nextId = 0
   return async ({ size }, meter) => {

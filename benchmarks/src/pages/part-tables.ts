@@ -2,6 +2,7 @@
 import { goalTable } from '../goal-table.ts'
 import { checkGoals } from '../goals.ts'
 import { callsTable } from '../jobs/call-cases.ts'
+import { childrenTable } from '../jobs/children-cases.ts'
 import { eventsTable } from '../jobs/event-cases.ts'
 import { jobsTable, singleJobsTable } from '../jobs/jobs-page.ts'
 import type { Part } from '../parts.ts'
@@ -134,6 +135,7 @@ const tables: Readonly<Partial<Record<Part, Table>>> = {
     { head: 'all done after, s', cell: (one) => (one.unit === 's' ? figureText(one.median) : '') },
   ),
   events: eventsTable,
+  children: childrenTable,
   jetstream: table(
     { h2: '**Nodosum, SQLite**', jetstream: 'NATS JetStream, mTLS' },
     median('jobs/s', 'stored-64'),
