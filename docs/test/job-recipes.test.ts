@@ -123,7 +123,7 @@ describe('the fan-out recipe', () => {
     const { exitCode, printed } = await startOnPostgres(broken, 'album.mts')
     expect(await exitCode, printed()).toBe(1)
     expect(printed()).toContain('ERR_NODOSUM_JOB_FAILED')
-    expect(printed()).toContain('photo 1 has no thumbnail')
+    expect(printed()).toContain('child 1 of photos.resize')
   })
 })
 

@@ -1,8 +1,9 @@
 /** An order is an event, which is stored before it is accepted. A cart's reminder is a job. */
+import { randomUUID } from 'node:crypto'
 import type { FastifyInstance } from 'fastify'
 import { contract, job, type Node } from 'nodosum'
 import { placed } from './events.ts'
-import { Item, User } from './schemas.ts'
+import { Item, Name, User } from './schemas.ts'
 
 export const orders = contract('orders', {
   remind: job({ payload: User, keepMs: 3_600_000 }),
@@ -13,10 +14,12 @@ export const orderWorker = orders.implement({
 })
 
 export function serveOrders(app: FastifyInstance, node: Node): void {
-  app.post('/users/:user/orders/:sku', async ({ params }, reply) => {
+  app.post('/users/:user/orders/:sku', async ({ params, headers }, reply) => {
     const item = Item.parse(params)
     await node.jobs.cancel(orders.remind, item.user)
-    return reply.code(202).send({ jobs: await node.emit(placed, item) })
+    // A browser that repeats its request with the same key places no second order.
+    const id = `${item.user} ${Name.optional().parse(headers['idempotency-key']) ?? randomUUID()}`
+    return reply.code(202).send({ id, jobs: await node.emit(placed, item, { id }) })
   })
 
   app.get('/users/:user/reminder', async ({ params }) => ({
