@@ -55,6 +55,8 @@
   commands: [npx nodosum canary …, npx nodosum undrain …]
 - test: apps/cli/test/jobs.test.ts
   commands: [npx nodosum jobs, npx nodosum jobs list …, npx nodosum jobs reschedule …]
+- test: apps/cli/test/job-families.test.ts
+  commands: [npx nodosum jobs event …]
 - test: apps/cli/test/doctor.test.ts
   commands: [npx nodosum doctor app.ts]
 - test: apps/cli/test/config.test.ts

@@ -10,14 +10,7 @@ import {
 } from 'nodosum'
 import { z } from 'zod'
 import type { Host } from './app.ts'
-import type { Event, Fact } from './history.ts'
-
-/** A relative is a child, or a subscriber's job. Each call has its own `list`. */
-export type FamilyFact =
-  | { type: 'emitted'; family: string; list: number; status: string }
-  | { type: 'parent enqueued' | 'parent cancelled'; family: string }
-  | { type: 'relative ended'; family: string; list: number; index: number; result: number | null }
-  | { type: 'parent got'; family: string; size: number; results: (number | null)[] }
+import type { Event, FamilyFact } from './history.ts'
 
 const Relative = z.object({ family: z.string(), list: z.number(), dies: z.boolean().optional() })
 const Parent = z.object({ family: z.string(), deaths: z.array(z.boolean()) })
@@ -90,7 +83,7 @@ export function familiesOf(host: Host): Implementation[] {
 export function familyRule(event: Event, past: readonly Event[]): string | null {
   const of = <Type extends FamilyFact['type']>(type: Type, family?: string) =>
     past.filter(
-      (one): one is Event & Extract<Fact, FamilyFact> & { type: Type } =>
+      (one): one is Event & FamilyFact & { type: Type } =>
         one.type === type && 'family' in one && one.family === (family ?? one.family),
     )
   const kills = past.filter(({ type }) => type === 'kill').length

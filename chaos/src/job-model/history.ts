@@ -1,5 +1,4 @@
 /** What the callers and the handlers have seen. The rules read nothing else. */
-import type { FamilyFact } from './families.ts'
 
 /** Each enqueue has its own `job` number, which is in its payload. */
 export interface Enqueue {
@@ -54,6 +53,13 @@ export type RunFact =
     }
 
 export type RunEvent = RunFact & { id: string; job: number; node: string; attempt: number }
+
+/** A relative is a child, or a subscriber's job. Each call has its own `list`. */
+export type FamilyFact =
+  | { type: 'emitted'; family: string; list: number; status: string }
+  | { type: 'parent enqueued' | 'parent cancelled'; family: string }
+  | { type: 'relative ended'; family: string; list: number; index: number; result: number | null }
+  | { type: 'parent got'; family: string; size: number; results: (number | null)[] }
 
 export type Fact =
   | RunEvent

@@ -67,7 +67,7 @@ class SendingSpan implements SendingTrace {
           attributes: {
             ...common,
             ...messageAttributes('send', name, dependencies.nodeId),
-            ...(call.event && { [attributes.event]: call.event }),
+            ...(call.event && { [attributes.eventName]: call.event }),
             ...defined({ [attributes.conversationId]: correlationId }),
           },
         }
@@ -122,7 +122,7 @@ class HandlerSpan implements HandlerTrace {
       ? {
           ...messageAttributes('process', name, nodeId),
           [attributes.messageId]: arrival.messageId,
-          ...(arrival.event && { [attributes.event]: arrival.event }),
+          ...(arrival.event && { [attributes.eventName]: arrival.event }),
           [attributes.conversationId]: arrival.correlationId,
           [attributes.bodyBytes]: arrival.payloadBytes,
         }

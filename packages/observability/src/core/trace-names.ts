@@ -32,7 +32,7 @@ export const attributes = {
   /** The delay after which a postponed job runs again, in milliseconds. */
   postponedMs: 'nodosum.job.postponed_ms',
   /** The name of the event that has caused a job. */
-  event: 'nodosum.event.name',
+  eventName: 'nodosum.event.name',
 } as const
 
 /** A span event on a request: an attempt failed and will be retried. */

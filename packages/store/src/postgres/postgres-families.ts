@@ -10,11 +10,24 @@ import type {
 import { jobOf, recordOf } from '../message-rows.ts'
 import { batchLimits } from '../write-batcher.ts'
 import { BoundTransaction } from './bound-transaction.ts'
+import type { ClusterRecord } from './cluster-record.ts'
 import type { FamilySql } from './family-sql.ts'
 import { alikeValues, insertValues } from './insert-values.ts'
 import { LockAwareBatcher } from './lock-aware-batcher.ts'
-import type { SharedJobsDependencies } from './postgres-shared-jobs.ts'
+import type { PostgresConnection } from './postgres-connection.ts'
+import type { PostgresQueues } from './postgres-queues.ts'
 import { checkClient } from './sql-client.ts'
+
+export interface FamilyDependencies {
+  readonly connection: PostgresConnection
+  readonly sql: FamilySql
+  readonly queues: PostgresQueues
+  readonly record: ClusterRecord
+  /** Returns a copy that the database's encoding can hold. */
+  storable(message: MessageToStore): MessageToStore
+  /** Runs an insert within the limit on pending ones. */
+  limited<Result>(insert: () => Promise<Result>): Promise<Result>
+}
 
 interface Family {
   readonly record: FamilyRecord
@@ -29,11 +42,11 @@ interface WakeUp {
 type Appended = Awaited<ReturnType<Families['append']>>
 
 export class PostgresFamilies implements Families {
-  readonly #store: Omit<SharedJobsDependencies, 'sql'> & { readonly sql: FamilySql }
+  readonly #store: FamilyDependencies
   readonly #inserts: LockAwareBatcher<Family, Appended>
   readonly #wakeUps: LockAwareBatcher<WakeUp, boolean>
 
-  constructor(store: SharedJobsDependencies) {
+  constructor(store: FamilyDependencies) {
     const { timeoutMs } = store.connection
     this.#store = store
     this.#inserts = new LockAwareBatcher((all) => this.#insert(all, false), timeoutMs)

@@ -16,11 +16,9 @@ import { deadLetterOf, jobOf, recordOf } from '../message-rows.ts'
 import { recordRows } from '../record-rows.ts'
 import { WriteBatcher } from '../write-batcher.ts'
 import { BoundTransaction } from './bound-transaction.ts'
-import type { ClusterRecord } from './cluster-record.ts'
 import { insertValues } from './insert-values.ts'
 import { LockAwareBatcher } from './lock-aware-batcher.ts'
-import type { PostgresConnection } from './postgres-connection.ts'
-import { PostgresFamilies } from './postgres-families.ts'
+import { type FamilyDependencies, PostgresFamilies } from './postgres-families.ts'
 import type { JobSql } from './postgres-job-sql.ts'
 import type { PostgresQueues } from './postgres-queues.ts'
 import type { PostgresRecords } from './postgres-records.ts'
@@ -48,17 +46,12 @@ interface Lookup {
   readonly nowMs: number
 }
 
-export interface SharedJobsDependencies extends Pick<SharedJobs, 'id' | 'leaseMs'> {
-  readonly connection: PostgresConnection
+export interface SharedJobsDependencies
+  extends Pick<SharedJobs, 'id' | 'leaseMs'>,
+    FamilyDependencies {
   readonly sql: JobSql
   readonly cluster: string
-  readonly queues: PostgresQueues
   readonly records: PostgresRecords
-  readonly record: ClusterRecord
-  /** Returns a copy that the database's encoding can hold. */
-  storable(message: MessageToStore): MessageToStore
-  /** Runs an insert within the limit on pending ones. */
-  limited<Result>(insert: () => Promise<Result>): Promise<Result>
 }
 
 export class PostgresSharedJobs implements SharedJobs {
