@@ -33,3 +33,18 @@ export function needsMessageId(id: string, jobs: readonly KeptJob[]): Failure {
     code,
   })
 }
+
+/** Takes a message id, or an own id that only one job has. */
+export async function findJob(id: string, flags: AdminFlags): Promise<KeptJob> {
+  try {
+    return await request<KeptJob>(flags, 'get', pathOf(id))
+  } catch (error) {
+    const found = await findByOwnId(id, flags, error)
+    if (found.length > 1) throw needsMessageId(id, found)
+    return found[0] as KeptJob
+  }
+}
+
+export function pathOf(messageId: string): string {
+  return `/api/v1/jobs/${encodeURIComponent(messageId)}`
+}

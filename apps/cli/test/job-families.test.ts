@@ -44,9 +44,10 @@ test("leads from an event's id to its dead subscriber, and from that to its dead
   expect(ofEvent.stdout).toMatch(
     /^orders.placed, emitted .*invoice.*completed.*reserve.*dead.*1 of 2 children/s,
   )
+  expect(ofEvent.stdout).not.toContain(String.raw`\n`)
   expect(ofEvent.stderr).toContain('dead-letters replay')
   const { stdout } = await run('jobs', 'children', messageId)
-  expect(stdout).toContain(`(${printed}): 1 completed, 1 dead, of 2`)
+  expect(stdout).toContain(`(${printed}): 1 completed, 1 dead, of 2\nID `)
   expect(stdout).toContain(`no ${printed}`)
   expect((await run('jobs', 'show', messageId)).stdout).toMatch(/cause +event orders.placed.*4711/)
   for (const argv of [['4712'], ['4711', '--event', 'orders.paid']])

@@ -6,6 +6,7 @@ import { methodName } from '../format.ts'
 import { request, skippedOf } from '../job-request.ts'
 import { jobTable } from '../job-table.ts'
 import { joinLines, printNotice, show } from '../output.ts'
+import { findJob, pathOf } from '../own-ids.ts'
 import { reportRestricted, reportSkipped } from '../skipped-nodes.ts'
 import { timeOf } from '../times.ts'
 
@@ -39,16 +40,13 @@ async function showEvents(id: string, flags: EventFlags): Promise<void> {
       'failed',
       "No event has this id. It must be the id of its emit, and is kept only for the event's keepMs",
     )
-  show(flags, { ...found, events }, () =>
-    events
-      .map(({ event, emittedMs, jobs }) => {
-        const known = jobs.filter((job) => job.state !== 'unknown')
-        const unknown = jobs.filter((job) => job.state === 'unknown')
-        const lines = unknown.map((job) => `${methodName(job)} has left no outcome`)
-        return section(`${event}, emitted ${timeOf(emittedMs)}`, known, lines)
-      })
-      .join('\n\n'),
-  )
+  const sections = events.map(({ event, emittedMs, jobs }) => {
+    const known = jobs.filter((job) => job.state !== 'unknown')
+    const unknown = jobs.filter((job) => job.state === 'unknown')
+    const lines = unknown.map((job) => `${methodName(job)} has left no outcome`)
+    return section(`${event}, emitted ${timeOf(emittedMs)}`, known, lines)
+  })
+  show(flags, { ...found, events }, () => joinSections(sections))
   adviseRetry(
     flags,
     events.some(({ jobs }) => jobs.some(({ state }) => state === 'dead')),
@@ -56,27 +54,18 @@ async function showEvents(id: string, flags: EventFlags): Promise<void> {
 }
 
 async function showChildren(id: string, flags: AdminFlags): Promise<void> {
-  const found = await request<JobChildren>(
-    flags,
-    'get',
-    `/api/v1/jobs/${encodeURIComponent(id)}/children`,
-  )
-  show(
-    flags,
-    found,
-    () =>
-      found.calls
-        .map(({ name, count, states, dead, ...method }) => {
-          const counts = Object.entries(states).map(([state, some]) => `${some} ${state}`)
-          const title = `${methodName(method)}${name === undefined ? '' : ` (${name})`}`
-          const rest =
-            dead.length < (states.dead ?? 0)
-              ? [`Only the first ${dead.length} dead ones are listed.`]
-              : []
-          return section(`${title}: ${counts.join(', ')}, of ${count}`, dead, rest)
-        })
-        .join('\n\n') || 'No children.',
-  )
+  const { messageId } = await findJob(id, flags)
+  const found = await request<JobChildren>(flags, 'get', `${pathOf(messageId)}/children`)
+  const sections = found.calls.map(({ name, count, states, dead, ...method }) => {
+    const counts = Object.entries(states).map(([state, some]) => `${some} ${state}`)
+    const title = `${methodName(method)}${name === undefined ? '' : ` (${name})`}`
+    const rest =
+      dead.length < (states.dead ?? 0)
+        ? [`Only the first ${dead.length} dead ones are listed.`]
+        : []
+    return section(`${title}: ${counts.join(', ')}, of ${count}`, dead, rest)
+  })
+  show(flags, found, () => joinSections(sections) || 'No children.')
   reportRestricted(found.isRestricted, 'jobs')
   adviseRetry(
     flags,
@@ -92,7 +81,11 @@ function section(title: string, jobs: readonly KeptJob[], notes: readonly string
           {},
         )
       : ''
-  return [joinLines([title]), table, joinLines(notes)].filter(Boolean).join('\n')
+  return joinLines([title, table, ...notes].filter(Boolean))
+}
+
+function joinSections(sections: readonly string[]): string {
+  return joinLines(sections.flatMap((one) => ['', one]).slice(1))
 }
 
 function adviseRetry({ json }: AdminFlags, hasDead: boolean): void {

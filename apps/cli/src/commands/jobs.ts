@@ -7,15 +7,13 @@ import { rejectEmptyFilters } from '../job-filters.ts'
 import { request } from '../job-request.ts'
 import { attemptsOf, causeOf, durationOf, stateOf } from '../job-table.ts'
 import { joinLines, paint, printNotice, show, stackLines } from '../output.ts'
-import { findByOwnId, needsMessageId } from '../own-ids.ts'
+import { findByOwnId, findJob, needsMessageId, pathOf } from '../own-ids.ts'
 import { dueFormats, parseDueTime, timeOf } from '../times.ts'
 import { bulkCommands } from './job-bulk.ts'
 import { countCommands } from './job-counts.ts'
 import { familyCommands } from './job-families.ts'
 import { listCommand } from './job-list.ts'
 import { queueCommands } from './queues.ts'
-
-const path = '/api/v1/jobs'
 
 const examples = `
 Examples:
@@ -112,16 +110,6 @@ async function showOne(id: string, flags: ShowFlags): Promise<void> {
   show(flags, { ...job, payload, ...(await fetchResult(job, flags)) }, describe)
 }
 
-async function findJob(id: string, flags: AdminFlags): Promise<KeptJob> {
-  try {
-    return await request<KeptJob>(flags, 'get', pathOf(id))
-  } catch (error) {
-    const found = await findByOwnId(id, flags, error)
-    if (found.length > 1) throw needsMessageId(id, found)
-    return found[0] as KeptJob
-  }
-}
-
 /** Says on stderr what cannot be read, because the rest of the job is still worth showing. */
 async function fetchResult(job: KeptJob, flags: AdminFlags): Promise<Partial<JobResult>> {
   try {
@@ -185,8 +173,4 @@ async function change(
     },
   )
   show(flags, response, () => `Job ${id} ${done}`)
-}
-
-function pathOf(id: string): string {
-  return `${path}/${encodeURIComponent(id)}`
 }

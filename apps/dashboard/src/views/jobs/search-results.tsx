@@ -91,7 +91,7 @@ export function SearchResults({ text, methods, view }: SearchResultsProps) {
     >
       <PollProblem what="the jobs" polled={polled} />
       {notices.map((notice) => notice && <Banner key={notice.title} notice={notice} />)}
-      <EventResults polled={polledEvents} view={view} />
+      <EventResults key={text} polled={polledEvents} view={view} />
       {shown.length > 0 && (
         <p class="buttons">
           {shown.map(({ title, href }) => (
