@@ -1,6 +1,6 @@
 // @module-tag ci
 /** `context.children`: a job enqueues others once, sleeps, and gets their results. */
-import { contract, type JobContext, job } from 'nodosum'
+import { contract, type JobContext, job, PermanentError } from 'nodosum'
 import { createTestCluster } from 'nodosum/testing'
 import { describe, expect, expectTypeOf, it, onTestFinished } from 'vitest'
 import { z } from 'zod'
@@ -233,6 +233,11 @@ describe.each(familyStores(server))('on %s', (_, setup) => {
       /child 1: /,
     ],
     [
+      'a list instead of a function',
+      (names, { children }) => children('a', photos.resize, names as never),
+      /returns the payloads/,
+    ],
+    [
       'no array',
       (_n, { children }) => children('a', photos.resize, () => 'ab' as never),
       /an array/,
@@ -258,6 +263,59 @@ describe.each(familyStores(server))('on %s', (_, setup) => {
     const { failures } = await dead(await start([], { orderingKey: 'key' }))
     expect(failures).toMatchObject([{ message: expect.stringMatching(message) }])
     expect([await pending('resize'), ran, state.albums]).toEqual([[], [], 1])
+  })
+
+  it('calls may be awaited one after the other, and one that is not fails its parent', async () => {
+    const { start, result, dead } = await studio(setup, {
+      album: async (names, { children }) => {
+        const [first, second] = ['a', 'b'].map((name) => children(name, photos.resize, () => names))
+        return names[0] === 'forgotten' ? 'early' : [await first, await second]
+      },
+    })
+    expect(await result(await start(['a']))).toEqual([['A'], ['A']])
+    expect((await dead(await start(['forgotten']))).failures).toMatchObject([
+      { message: expect.stringContaining('without awaiting') },
+    ])
+  })
+
+  it.each(['child', 'step', 'wrapped step'])(
+    'isLastAttempt is true after the permanent failure of a %s, and not before',
+    async (what) => {
+      const seen: boolean[] = []
+      const { web, run, start, dead } = await studio(setup, {
+        album: async (names, context) => {
+          try {
+            await context.children('a', photos.resize, () => names)
+            await context.step('ship', () => Promise.reject(new PermanentError('no such street')))
+          } catch (error) {
+            seen.push(context.isLastAttempt)
+            if (context.isLastAttempt) await context.step('refund', () => null)
+            throw what === 'wrapped step' ? new Error('not shipped', { cause: error }) : error
+          }
+        },
+      })
+      expect((await dead(await start([what === 'child' ? 'bad' : 'good']))).failures).toHaveLength(
+        1,
+      )
+      expect([seen[0], seen.filter(Boolean)]).toEqual([false, [true]])
+      expect(await run(web.jobs.retryAll(photos.album))).toBe(0)
+    },
+  )
+
+  it('a parent that goes on after a dead child keeps its attempts', async () => {
+    const { start, result } = await studio(setup, {
+      album: async (names, context) => {
+        await context
+          .children('a', photos.resize, () => names)
+          .catch((error) => {
+            if (!(error instanceof PermanentError)) throw error
+          })
+        await context.step('fall back', () => null)
+        if (context.attempt === 1 && !context.isLastAttempt) throw new Error('busy')
+        return context.attempt
+      },
+    })
+    expect(await result(await start(['bad']))).toBe(2)
   })
 
   it('a purged child is a failure', async () => {

@@ -23,7 +23,7 @@ import {
 } from '@nodosum/kernel/internal'
 import { attemptAbortReason, inRootContext } from '@nodosum/kernel/node/internal'
 import { described } from '@nodosum/kernel/options/internal'
-import { type JobMethod, RetryAfterError, type Session } from '@nodosum/messaging'
+import { type JobMethod, PermanentError, RetryAfterError, type Session } from '@nodosum/messaging'
 import { invalid } from '@nodosum/messaging/internal'
 import {
   done,
@@ -115,6 +115,10 @@ export class Attempt implements ArrivedJob {
   #postponement: Error | null = null
   /** `isLastAttempt` has been true. The handler may act on that at any time, so no run follows unless it asks for one. */
   #isFinal = false
+  /** The latest step has thrown a `PermanentError`, so this attempt is the last if the handler passes that on. */
+  #isDoomed = false
+  /** The calls of `children` that have not settled. */
+  #openChildren = 0
   /** The handler can know of an abort, and so may stop early for it. */
   #mayStopEarly = false
 
@@ -246,7 +250,7 @@ export class Attempt implements ArrivedJob {
 
   /** Ends the attempt with an error. Only the handler itself can postpone a final attempt. */
   #fail(error: unknown): void {
-    const ending = endingAfter(error)
+    const ending = this.#endingAfter(error)
     const isInterrupted = ending.kind === 'returned' || isMove(error)
     if (!this.#isFinal || !isInterrupted) this.#end(ending)
     else if (this.#postponement !== null) this.#end(endingAfter(this.#postponement))
@@ -254,8 +258,17 @@ export class Attempt implements ArrivedJob {
       const message =
         'the last attempt was interrupted, and does not run again, because its handler has read isLastAttempt as true'
       const cause: unknown = this.isAborted ? this.#signal.reason : error
-      this.#end(endingAfter(new Error(message, { cause })))
+      this.#end(this.#endingAfter(new Error(message, { cause })))
     }
+  }
+
+  /** A final attempt is not retried, even if the job has attempts left. */
+  #endingAfter(error: unknown): Ending<unknown> {
+    const ending = endingAfter(error)
+    const isEarly = this.#isFinal && this.terms?.isLast !== true
+    if (!isEarly || ending.kind !== 'failed' || error instanceof PermanentError) return ending
+    const message = 'the handler has failed after a PermanentError had made isLastAttempt true'
+    return endingAfter(new PermanentError(message, { cause: error }))
   }
 
   #end(ending: Ending<unknown>): void {
@@ -325,13 +338,14 @@ export class Attempt implements ArrivedJob {
     const isDone =
       method.keepMs === 0 &&
       this.#postponement === null &&
+      this.#openChildren === 0 &&
       !isThenable(value) &&
       !this.#notice?.mayLeaveWork
     return isDone ? undefined : this.#finish(method, value)
   }
 
   get isLast(): boolean {
-    if (this.terms?.isLast !== true || this.#postponement !== null) return false
+    if (!(this.terms?.isLast || this.#isDoomed) || this.#postponement !== null) return false
     this.#isFinal ||= !this.#dependencies.drain.isOver && this.#drainNotice.confirmLastAttempt()
     if (this.#isFinal && this.#steps !== null) this.#steps.learntOfEnd = 'after'
     return this.#isFinal
@@ -377,10 +391,24 @@ export class Attempt implements ArrivedJob {
       isInterruption: (error) => this.#hasInterruptedStep(error),
     })
     if (this.#isFinal && this.#steps.learntOfEnd === 'never') this.#steps.learntOfEnd = 'before'
-    return this.#steps.run(...step)
+    this.#isDoomed &&= this.#isFinal
+    return this.#steps.run(...step).catch((error: unknown) => {
+      this.#isDoomed ||= error instanceof PermanentError
+      throw error
+    })
   }
 
-  get asParent(): Parent {
+  awaitChildren<Result>(call: (parent: Parent) => Promise<Result>): Promise<Result> {
+    this.#openChildren += 1
+    const settled = call(this.#asParent).finally(() => {
+      this.#openChildren -= 1
+    })
+    // Every call rejects when the job falls asleep, also one that the handler awaits only later.
+    settled.catch(() => undefined)
+    return settled
+  }
+
+  get #asParent(): Parent {
     const { store, codec, scheduler } = this.#dependencies
     return {
       ...{ id: this.id, store: store(), codec, scheduler, signal: this.#signal },
@@ -406,6 +434,8 @@ export class Attempt implements ArrivedJob {
       const value = await running
       // A handler that has caught the postponement has not done its work.
       if (this.#postponement !== null) throw this.#postponement
+      if (this.#openChildren > 0)
+        throw new PermanentError('the handler has returned without awaiting context.children')
       // Those who await the job must not get a partial result.
       if (this.#isCutShort) throw this.#returnedError()
       if (this.#notice?.mayLeaveWork) throw this.#postponed('drain')

@@ -61,14 +61,12 @@ export async function awaitChildren(
   correlationId: string,
   ...[name, method, payloads, given = {}]: Parameters<JobContext['children']>
 ): Promise<unknown[]> {
-  if (typeof name !== 'string' || name === '' || Buffer.byteLength(name) > nameBytesMax)
-    throw invalid(`${childrenCall}: name takes a string of 1 to ${nameBytesMax} bytes`)
-  checkMethod(childrenCall, 'message', method)
-  if (!isJob(method)) throw invalid(`${childrenCall}: declare the method with job()`)
-  checkFunction(childrenCall, payloads, 'which returns the payloads')
+  try {
+    checkCall(name, method, payloads, given)
+  } catch (error) {
+    throw asPermanent(error)
+  }
   const { allSettled = false, ...own } = given
-  if (typeof allSettled !== 'boolean')
-    throw invalid(`${childrenCall}: allSettled takes true or false, not ${described(allSettled)}`)
   const options = { ...own, correlationId: own.correlationId ?? correlationId }
   const call = new ChildrenCall(parent, { parent: parent.id, name, method, options })
   const { count, sinceMs } = await parent.step(childSteps.stored + name, async () =>
@@ -81,6 +79,17 @@ export async function awaitChildren(
   const all = Array.from({ length: count }, (_, at) => endings[stored?.[at] ?? 0] as Ending)
   const settled = await call.settle(all)
   return allSettled ? settled : settled.map((one) => (one as PromiseFulfilledResult<unknown>).value)
+}
+
+function checkCall(...[name, method, payloads, given]: Parameters<JobContext['children']>): void {
+  if (typeof name !== 'string' || name === '' || Buffer.byteLength(name) > nameBytesMax)
+    throw invalid(`${childrenCall}: name takes a string of 1 to ${nameBytesMax} bytes`)
+  checkMethod(childrenCall, 'message', method)
+  if (!isJob(method)) throw invalid(`${childrenCall}: declare the method with job()`)
+  checkFunction(childrenCall, payloads, 'which returns the payloads')
+  const allSettled = given?.allSettled ?? false
+  if (typeof allSettled !== 'boolean')
+    throw invalid(`${childrenCall}: allSettled takes true or false, not ${described(allSettled)}`)
 }
 
 /** One call of `context.children`, in one run of its handler. */

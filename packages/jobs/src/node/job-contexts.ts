@@ -78,11 +78,8 @@ export class JobRun extends AttemptContext implements JobAttempt {
 
   get children(): JobContext['children'] {
     return ((...call: Parameters<JobContext['children']>) =>
-      awaitChildren(
-        this.#attempt.asParent,
-        AttemptContext.producerOf(this),
-        this.correlationId,
-        ...call,
+      this.#attempt.awaitChildren((parent) =>
+        awaitChildren(parent, AttemptContext.producerOf(this), this.correlationId, ...call),
       )) as JobContext['children']
   }
 

@@ -15,7 +15,7 @@ export interface JobContext<Progress = unknown> extends MessageContext {
   readonly jobId: string
   /** The stored schedule that this job is a tick of, or null. */
   readonly schedule: { readonly id: string; readonly plannedAt: Date } | null
-  /** Whether a failure now dead-letters the job. Once it has been true, a deploy no longer moves the job, so read it where you catch the error. */
+  /** Whether a failure now dead-letters the job, as also after a `PermanentError` of a step or of `children`. Once it has been true, a deploy no longer moves the job, so read it where you catch the error. */
   readonly isLastAttempt: boolean
   /** Aborts when this node drains. `draining.throwIfAborted()` moves the job on, without using an attempt. So does a return after the handler has seen the abort, unless it has since enqueued its own method. */
   readonly draining: AbortSignal
