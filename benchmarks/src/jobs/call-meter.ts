@@ -38,7 +38,7 @@ export async function statementsOf(run: () => Promise<void>): Promise<number> {
 }
 
 export class CallMeter {
-  /** CPU time in µs, per job or per call. */
+  /** The figures that goals check. That of a call is its CPU time in µs, per job or per call. */
   readonly costs: Record<string, number> = {}
   /** The server's part of each cost, and other figures. */
   readonly more: Record<string, number> = {}

@@ -31,7 +31,7 @@ export async function runChildren(node: Node, size: number, meter: CallMeter): P
   )
   const run = async (): Promise<number> =>
     node.jobs.result(family.parent, (await node.enqueue(family.parent, size)).id)
-  meter.more['family-statements'] = await statementsOf(() => meter.perJob('child', size, run))
-  meter.more['parent-runs'] = runs
+  meter.costs['family-statements'] = await statementsOf(() => meter.perJob('child', size, run))
+  meter.costs['parent-runs'] = runs
   await handled.take(size, async () => true)
 }
