@@ -181,11 +181,15 @@ describe.each([
   ])('parents that await only the last child of their %s finish', async (_, optionsOf) => {
     const { counts, during } = gauge()
     const reserved: number[] = []
+    // An early child would take the fifth slot itself, ahead of the fifth parent.
+    const full = Promise.withResolvers<void>()
     const { cluster, fulfil } = await start(stores, true, {
       worker: (ask) =>
         orders.implement({
           fulfil: (order, { node }) =>
             during(async () => {
+              if (counts.now === 5) full.resolve()
+              await full.promise
               const options = optionsOf(`order-${order}`)
               await node.enqueue(orders.reserve, order * 10, options)
               await ask(orders.reserve, order * 10 + 1, options)
