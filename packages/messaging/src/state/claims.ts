@@ -39,13 +39,14 @@ const shortPullPages = 2
 
 interface Claim {
   readonly stamp: number
+  /** The owners among which it takes this node's keys. Set when it starts to pull. */
   view: readonly NodeId[]
   /** The peers that have confirmed with their grant that they are clear. */
   readonly confirmed: Set<NodeId>
   /** The peers that it does not pull from, because they are clear. Set when it starts to pull. */
   spared: readonly NodeId[]
-  /** Set when a peer's claim with the same view runs alongside. */
-  isShared: boolean
+  /** The peers whose claims run alongside. They must still be in its view when it starts to pull. */
+  readonly alongside: Set<NodeId>
   /** Null until every peer has granted the claim. */
   pulling: ClaimProgress | null
   /** Set when the claim's values cannot be trusted. */
@@ -71,8 +72,8 @@ interface ClaimsDependencies {
 /**
  * Decides which keys this node may use. A node claims the keys that it owns in its own view by taking them
  * from every peer, so views need not agree. Claims run one at a time (Ricart and Agrawala, 1981); otherwise
- * one could miss an entry that is in flight to another. Claims with the same view take different keys, so
- * they run together. A later claim spares the peers that cannot have any of its keys. See decision 0063.
+ * one could miss an entry that is in flight to another. Two nodes that are in each other's view take different keys, so
+ * their claims run together. A later claim spares the peers that cannot have any of its keys. See decision 0063.
  */
 export class Claims {
   /** Whether `checkNewPeers` has to be called again. */
@@ -242,11 +243,7 @@ export class Claims {
     if (denial) throw denial
     const own = this.#claim
     // A claim that has spared this peer may not have asked it for its turn, so the pull waits for its end.
-    if (
-      request.type === 'pull' &&
-      own?.spared.includes(from) &&
-      !isSameView(request.view, own.view)
-    )
+    if (request.type === 'pull' && own?.spared.includes(from) && this.#rivals(from, request.view))
       await within(this.#deps.host.environment.scheduler, deferMs, own.ended)
     this.#deps.checkAbsence()
     if (request.type !== 'pull') return await this.#onPrepare(request, from)
@@ -320,10 +317,10 @@ export class Claims {
     this.#clock += 1
     const claim: Claim = {
       stamp: this.#clock,
-      view: this.#deps.peers.candidates,
+      view: [],
       confirmed: new Set(),
       spared: [],
-      isShared: false,
+      alongside: new Set(),
       pulling: null,
       isVoid: false,
       isOutdated: false,
@@ -359,7 +356,7 @@ export class Claims {
     }
     this.#deps.checkAbsence()
     if (!this.#isNeeded()) return
-    if (claim.isShared && !isSameView(claim.view, peers.candidates)) return
+    if (claim.alongside.values().some((node) => !peers.candidates.includes(node))) return
     const toAsk = this.#peersToAsk()
     if (toAsk.some(([, boot]) => !granted.has(boot))) return
     const asked = toAsk.filter(
@@ -425,11 +422,11 @@ export class Claims {
     const pausesMs =
       this.#hasPulled || peers.holders.length <= patientAbove ? [] : [...gossipPausesMs]
     while (this.#claim === claim) {
-      const request = { ...this.#prepareOf(claim, peer), view: claim.view }
+      const request = { ...this.#prepareOf(claim, peer), view: peers.candidates }
       const reply = parsePermission(await peers.request(peer, request, this.#prepareTimeoutMs))
       if (reply.answer === 'wait') continue
       if (reply.answer === 'granted' && reply.boot === boot) {
-        if (reply.isShared) claim.isShared = true
+        if (reply.isShared) claim.alongside.add(node)
         if (reply.isClear) claim.confirmed.add(node)
         else if (this.#sample?.includes(node)) this.#sample = null
         this.#account(peer, reply.completed)
@@ -510,8 +507,8 @@ export class Claims {
       own !== null &&
       (own.pulling !== null || own.stamp < stamp || (own.stamp === stamp && this.#self < from))
     if (!goesFirst) return reply('granted')
-    if (view !== undefined && isSameView(view, own.view)) {
-      own.isShared = true
+    if (view !== undefined && !this.#rivals(from, view)) {
+      own.alongside.add(from)
       return { ...reply('granted'), isShared: true }
     }
     await within(host.environment.scheduler, deferMs, own.ended)
@@ -521,7 +518,7 @@ export class Claims {
   #onPull(pull: Pull, from: NodeId): Page {
     const { boot, stamp, view, stored } = pull
     const own = this.#claim
-    if (!this.#isHolder([from, boot]) || (own?.pulling && !isSameView(view, own.view)))
+    if (!this.#isHolder([from, boot]) || (own?.pulling && this.#rivals(from, view)))
       throw refusedPull(from)
     // Every key of the peer ranks it above this node, provided that its view includes this node.
     if (!view.includes(this.#self)) {
@@ -547,6 +544,12 @@ export class Claims {
     record.isSelfClear = page.isClear === true && this.#deps.peers.candidates.includes(from)
     if (page.isLast || page.served !== undefined) record.seen = Math.max(record.seen, stamp)
     return page
+  }
+
+  /** Whether this node's claim may take a key that a peer owns in its view. */
+  #rivals(peer: NodeId, view: readonly string[]): boolean {
+    const own = this.#claim?.pulling ? this.#claim.view : this.#deps.peers.candidates
+    return !view.includes(this.#self) || !own.includes(peer)
   }
 
   #isHolder(peer: Peer): boolean {

@@ -18,7 +18,7 @@ export interface Permission {
   readonly completed: number
   /** The node and boot ids of the members that have this state. */
   readonly peers: readonly (readonly [string, string])[]
-  /** The receiver's own claim has the same view and runs alongside, so neither may change its view. */
+  /** The receiver's own claim runs alongside, so each must have the other in its view when it pulls. */
   readonly isShared?: boolean
   /** The sender has said that it is clear, and has had the receiver in its view ever since. No pull is needed. */
   readonly isClear?: boolean

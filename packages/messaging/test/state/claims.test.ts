@@ -734,8 +734,42 @@ describe('the last page for a peer', () => {
   })
 })
 
-describe('claims with the same view', () => {
-  it('run together, and start over if the view changes before they pull', async () => {
+describe("claims of nodes that are in each other's view", () => {
+  it.each([
+    ['takes part', ['a', 'b', 'c'], true],
+    ['does not know of a third node', ['a', 'b'], true],
+    ['has left this node out', ['a', 'c'], false],
+  ])('overlap only then, while this node pulls and the peer %s', async (_, view, isShared) => {
+    const node = new Claimant(['a', 'b', 'c'])
+    node.delay('pull c')
+    await node.claim()
+    const permission = node.prepareFrom('a', { view })
+    await node.pass(500)
+    expect(await permission).toMatchObject({ answer: isShared ? 'granted' : 'wait' })
+    expect(await node.pullFrom('a', { view }).catch(() => null)).toEqual(
+      isShared ? expect.objectContaining({ isLast: true }) : null,
+    )
+  })
+
+  it('do not overlap if the peer has appeared since this node began to pull', async () => {
+    const node = new Claimant(['b', 'c'])
+    node.delay('pull c')
+    await node.claim()
+    await node.change('a', 'alive')
+    await expect(node.pullFrom('a')).rejects.toMatchObject(unavailable)
+  })
+
+  it('go on if a third node leaves before they pull', async () => {
+    const node = new Claimant(['a', 'b', 'c'])
+    const grant = node.delay('prepare a')
+    await node.claim()
+    await node.prepareFrom('a', { view: ['a', 'b', 'c'] })
+    node.set('c', 'draining')
+    await grant()
+    expect(node.holds()).toBe(true)
+  })
+
+  it('start over if one of them leaves the view before they pull', async () => {
     const node = new Claimant(['a', 'b'])
     const grant = node.delay('prepare a')
     await node.claim()
