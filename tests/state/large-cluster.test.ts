@@ -25,6 +25,41 @@ it.each(seeds)('hands over every value through joins and drains (seed %i)', asyn
   expect(violations).toEqual([])
 })
 
+it('serves the keys of a new member from their earlier owners, for as long as it cannot reach all', async () => {
+  const { cluster, violations, add, addToEach, keysOf } = await startCounters({
+    nodes,
+    source: 'handover',
+  })
+  const moving = keysOf('n1')
+  expect(moving).not.toEqual([])
+  await cluster.run(cluster.node('n1').drain())
+  await cluster.run(cluster.node('n1').close())
+  await addToEach('n0')
+  await cluster.advance(2_000)
+  const silent = nodes.slice(2).find((id) => !moving.some((key) => keysOf(id).includes(key)))
+  cluster.pause(silent as string)
+  await cluster.restart('n1')
+  const isMember = (id: string) =>
+    cluster
+      .node(id)
+      .members()
+      .some(({ nodeId, state }) => nodeId === 'n1' && state === 'alive')
+  while (!nodes.every((id) => id === silent || isMember(id))) await cluster.advance(50)
+
+  const startMs = cluster.scheduler.nowMs()
+  expect(await cluster.run(Promise.all(moving.map((key) => add('n0', key))))).toEqual(
+    moving.map(() => 2),
+  )
+  expect(cluster.scheduler.nowMs() - startMs).toBeLessThan(500)
+  expect(keysOf('n1')).toEqual(moving)
+
+  cluster.resume(silent as string)
+  await cluster.advance(5_000)
+  await cluster.run(Promise.all(moving.map((key) => add('n0', key))))
+  expect(cluster.node('n1').metrics().state.counters?.uses).toBe(moving.length)
+  expect(violations).toEqual([])
+})
+
 it.each(
   seeds.flatMap((seed) => [
     [1, 'n0', seed],

@@ -3,7 +3,7 @@ import { type Group, quoting } from '@nodosum/kernel/internal'
 import { refusal, unservedFailure } from '../base/failure.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { AccessDecision, AccessRules, CallVerb, Session } from '../ports.ts'
-import { ownerInGroup } from '../routing/rendezvous.ts'
+import { servingOwner } from '../routing/rendezvous.ts'
 import type { ReplyQueue } from '../session/reply-queue.ts'
 import type { Envelope } from '../wire/envelope.ts'
 import type { Failure } from '../wire/message-frames.ts'
@@ -24,7 +24,7 @@ const handlerKinds = {
 
 export type AdmissionDependencies = Pick<
   Environment,
-  'access' | 'directory' | 'drain' | 'memory' | 'self'
+  'access' | 'directory' | 'drain' | 'keyGates' | 'memory' | 'self'
 >
 
 /** The source of the calls that one `Admission` checks. */
@@ -121,7 +121,13 @@ export class Admission {
   /** Whether this node owns a routing key, according to its view of the cluster. */
   #owns(application: ApplicationId, key: string, group: Group | null): boolean {
     const { directory, drain, self } = this.#deps
-    const owner = ownerInGroup(key, group, directory.candidates(application), directory)
+    const owner = servingOwner(
+      key,
+      group,
+      application,
+      directory.candidates(application),
+      this.#deps,
+    )
     // A refusal would lose the call if no member is ready, or its sender has exited. State checks its keys itself.
     if (this.#source.session.closed || (owner === undefined && drain.stage === 'finishing'))
       return true

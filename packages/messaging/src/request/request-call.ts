@@ -18,7 +18,7 @@ import type { PeerLinks } from '../links/peer-links.ts'
 import type { Handlers } from '../receive/handlers.ts'
 import { tracedFailure, withTrace } from '../receive/tracing.ts'
 import { Attempts } from '../send/attempts.ts'
-import { type Choice, canaryDraw, chooseNode } from '../send/choose-node.ts'
+import { type Choice, canaryDraw, chooseNode, routingFor } from '../send/choose-node.ts'
 import { type CountOutcome, failureCode, movingOn } from '../stats/canary-counters.ts'
 import { encodeHeaders } from '../wire/envelope.ts'
 import { type AttemptOwner, RequestAttempt } from './request-attempt.ts'
@@ -278,7 +278,7 @@ class Request implements AttemptOwner, Waiting {
         this.#to,
         application,
         links,
-        this.#deps,
+        routingFor(this.#options?.idempotencyKey, this.#deps),
         avoided,
         this.#draw,
         policy.requestLoads.ownLoad(method) ?? links.requestLoad,

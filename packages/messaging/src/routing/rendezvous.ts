@@ -1,4 +1,4 @@
-import type { NodeId } from '@nodosum/kernel'
+import type { ApplicationId, NodeId } from '@nodosum/kernel'
 import { type Group, isInGroup } from '@nodosum/kernel/internal'
 import type { Directory } from '../ports.ts'
 
@@ -25,6 +25,23 @@ export function ownerInGroup(
   directory: Pick<Directory, 'tags'>,
 ): NodeId | undefined {
   return rendezvousOwner(key, nodesInGroup(group, nodes, directory))
+}
+
+/** Like `ownerInGroup`, but a key of an application's state stays with its earlier owner until the new one comes for it. */
+export function servingOwner(
+  key: string,
+  group: Group | null,
+  application: ApplicationId,
+  nodes: readonly NodeId[],
+  deps: {
+    readonly directory: Pick<Directory, 'tags'>
+    readonly keyGates?:
+      | ReadonlyMap<string, { owners(all: readonly NodeId[]): readonly NodeId[] }>
+      | undefined
+  },
+): NodeId | undefined {
+  const gate = group === null ? deps.keyGates?.get(application) : undefined
+  return ownerInGroup(key, group, gate?.owners(nodes) ?? nodes, deps.directory)
 }
 
 /**

@@ -19,7 +19,7 @@ import type { PeerLinks } from '../links/peer-links.ts'
 import type { Directory } from '../ports.ts'
 import { equallyNear } from '../routing/nearest.ts'
 import { type NodeLoad, pickLeastLoaded } from '../routing/node-load.ts'
-import { nodesInGroup, ownerInGroup, shareOf } from '../routing/rendezvous.ts'
+import { nodesInGroup, servingOwner, shareOf } from '../routing/rendezvous.ts'
 
 /** The node chosen for a call. */
 export interface Choice {
@@ -32,7 +32,17 @@ type LoadOf = (node: NodeId, application: ApplicationId) => NodeLoad
 
 /** Without `drain`, a call never goes to a draining member. */
 export type RoutingDependencies = Pick<Environment, 'directory' | 'random'> &
-  Partial<Pick<Environment, 'drain' | 'missing' | 'memberFeatures'>>
+  Partial<Pick<Environment, 'drain' | 'keyGates' | 'missing' | 'memberFeatures'>>
+
+/** An idempotency key moves to a new member at once, whatever the application's state does. */
+export function routingFor(
+  idempotencyKey: string | undefined,
+  environment: Environment,
+): RoutingDependencies {
+  if (idempotencyKey === undefined) return environment
+  const { directory, random, drain, missing, memberFeatures } = environment
+  return { directory, random, drain, missing, memberFeatures }
+}
 
 /** Draws a random number from 0 to 1, once per call. It decides whether the call goes to the canary. */
 export function canaryDraw(to: Target, { random }: RoutingDependencies): number {
@@ -127,12 +137,13 @@ function chooseInGroup(
   all: readonly NodeId[],
   rule: TargetRule,
   application: ApplicationId,
-  { directory, random }: RoutingDependencies,
+  deps: RoutingDependencies,
   avoided: Avoided,
   loadOf: LoadOf,
 ): Choice | null {
+  const { directory, random } = deps
   if (rule.kind === 'owner' && rule.key !== null) {
-    const owner = ownerInGroup(rule.key, group, all, directory)
+    const owner = servingOwner(rule.key, group, application, all, deps)
     if (owner === undefined) return null
     if (avoided.busy.has(owner)) throw noTarget(rule, application, directory)
     return { node: owner, group }

@@ -4,7 +4,7 @@ import { toOwnedPayload } from '@nodosum/kernel/codec/internal'
 import { allOrThrow } from '../base/send-to-each.ts'
 import { isRule, keyOf, type Target, type TargetRule } from '../base/target.ts'
 import { encodeHeaders } from '../wire/envelope.ts'
-import { type Choice, canaryDraw, chooseByRule } from './choose-node.ts'
+import { type Choice, canaryDraw, chooseByRule, routingFor } from './choose-node.ts'
 import { type Fields, KeyedSends } from './keyed-sends.ts'
 import type { SendSettings } from './peer-lane.ts'
 import { RoutedSend, type Routes } from './routed-send.ts'
@@ -52,7 +52,7 @@ export class MessageRouter {
         chooseByRule(
           rule,
           application,
-          environment,
+          routingFor(extra.idempotencyKey ?? undefined, environment),
           isCommitted ? { ...avoided, isCommitted } : avoided,
           draw,
           loadOf,

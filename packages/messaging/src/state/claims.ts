@@ -87,6 +87,8 @@ export class Claims {
   #held: readonly NodeId[] | null = null
   /** While `#held` is null only because of an accusation: the clear peers that speak for the others. */
   #sample: readonly NodeId[] | null = null
+  /** The last result of `serving`, and the two lists that it follows from. */
+  #serving: Record<'candidates' | 'held' | 'nodes', readonly NodeId[]> | null = null
   #busy = new Map<string, NodeId>()
   #claim: Claim | null = null
   #clock = 0
@@ -126,6 +128,27 @@ export class Claims {
   /** Whether another node may have used this node's keys. One that was alone before its pause, and still is, has no rival. */
   get mayHaveRival(): boolean {
     return this.#isInDoubt && this.#witnesses.size + this.#deps.peers.others().length > 0
+  }
+
+  /**
+   * Returns the candidates without the new members of a large cluster that have not pulled from this node. Each of them
+   * must first connect to all others, and its keys would be out of use for that long.
+   */
+  serving(candidates: readonly NodeId[]): readonly NodeId[] {
+    const held = this.#held
+    if (held === null || held === candidates) return candidates
+    if (this.#serving?.candidates !== candidates || this.#serving.held !== held) {
+      const { peers, host } = this.#deps
+      const isNew = (node: NodeId): boolean =>
+        !held.includes(node) &&
+        peers.holders.includes(node) &&
+        (host.environment.directory.firstContactDelayMs?.(node) ?? 0) > 0
+      const nodes = candidates.includes(this.#self)
+        ? candidates.filter((node) => !isNew(node))
+        : candidates
+      this.#serving = { candidates, held, nodes }
+    }
+    return this.#serving.nodes
   }
 
   /** Whether this node may use a key that it owns among `candidates`. If not, a running claim takes it next. */

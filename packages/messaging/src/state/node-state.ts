@@ -142,7 +142,7 @@ export class NodeState implements OpenState {
     this.local = {
       owner: (key) => {
         checkKey('state.owner(key)', 'the key', key)
-        return rendezvousOwner(key, peers.candidates) ?? null
+        return rendezvousOwner(key, claims.serving(peers.candidates)) ?? null
       },
       use: (key, run) => this.use(key, run, null),
       stats: () => this.stats(),
@@ -183,6 +183,10 @@ export class NodeState implements OpenState {
     return method === null
       ? deadlineMs === null
       : this.#host.methods().get(method)?.kind === 'message'
+  }
+
+  owners(candidates: readonly NodeId[]): readonly NodeId[] {
+    return this.#claims.serving(candidates)
   }
 
   lacks(key: string): boolean {
@@ -342,7 +346,8 @@ export class NodeState implements OpenState {
     this.#staleness.checkAbsence()
     this.#checkView()
     const { candidates } = this.#peers
-    if (rendezvousOwner(key, candidates) !== this.#host.environment.self) return 'moved'
+    const owner = rendezvousOwner(key, this.#claims.serving(candidates))
+    if (owner !== this.#host.environment.self) return 'moved'
     if (this.#claims.holds(key, candidates)) return 'held'
     this.#claims.ensure()
     return 'claiming'
