@@ -5,6 +5,7 @@ import { callCases, deadJobCases } from './jobs/call-cases.ts'
 import { childrenCases } from './jobs/children-cases.ts'
 import { eventCases } from './jobs/event-cases.ts'
 import { jobSubjects } from './jobs/job-subjects.ts'
+import { rateCases } from './jobs/rate-cases.ts'
 import { postgresProgram } from './jobs/servers.ts'
 import type { SchedulesWork, TenantsWork, Work } from './subject.ts'
 
@@ -338,6 +339,7 @@ export const cases: readonly Case[] = [
   ...callCases,
   ...eventCases,
   ...childrenCases,
+  ...rateCases,
   ...redisCases,
 ]
 
@@ -458,7 +460,8 @@ export function brief(work: Work): Work {
     return { ...work, count: Math.ceil(work.count / 50) }
   if (work.kind === 'schedules') return { ...work, ms: 50, count: Math.ceil(work.count / 100) }
   if (work.kind === 'job-page') return { ...work, ms: 50, waiting: Math.min(work.waiting, 200) }
-  if (work.kind === 'job-calls') return { ...work, size: Math.min(work.size, 200) }
+  if (work.kind === 'job-calls')
+    return { ...work, size: Math.min(work.size, work.script === 'rate' ? 40 : 200) }
   if (work.kind === 'tenants') {
     const backlog = work.backlog / 50
     return 'ms' in work ? { ...work, backlog, ms: 200 } : { ...work, backlog, tenants: 10 }

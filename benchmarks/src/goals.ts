@@ -4,6 +4,7 @@ import type { Goal } from './goal.ts'
 import { callGoals } from './jobs/call-cases.ts'
 import { childrenGoals } from './jobs/children-cases.ts'
 import { eventGoals } from './jobs/event-cases.ts'
+import { rateGoals } from './jobs/rate-cases.ts'
 import { type CaseResult, median, quantile } from './statistics.ts'
 
 /** The release that the goals compare with. */
@@ -346,6 +347,7 @@ export const goals: readonly Goal[] = [
   ...callGoals,
   ...eventGoals,
   ...childrenGoals,
+  ...rateGoals,
   {
     title: 'plain publish to two subscribers ÷ Redis pub/sub',
     of: 'nodosum-publish-bytes',

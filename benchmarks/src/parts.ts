@@ -5,6 +5,7 @@ import { linkCases, redisCases } from './cases.ts'
 import { callCases } from './jobs/call-cases.ts'
 import { childrenCases } from './jobs/children-cases.ts'
 import { eventCases } from './jobs/event-cases.ts'
+import { rateCases } from './jobs/rate-cases.ts'
 import type { Report } from './statistics.ts'
 
 const product = (subjects: readonly string[], works: readonly string[]): string[] =>
@@ -32,6 +33,7 @@ export type Part =
   | 'schedules'
   | 'events'
   | 'children'
+  | 'rates'
   | 'jetstream'
   | 'locks'
   | 'redis'
@@ -71,6 +73,7 @@ const casesByPart: Readonly<Record<Part, readonly string[]>> = {
   schedules: ['stored-schedules-idle', 'stored-schedules-due', 'declared-schedules-idle'],
   events: eventCases.map(({ name }) => name),
   children: childrenCases.map(({ name }) => name),
+  rates: rateCases.map(({ name }) => name),
   jetstream: ['h2-stored-64', 'jetstream-stored-64'],
   locks: product(['h2', 'etcd', 'postgres', 'postgres-rows'], ['lock-64']),
   redis: redisCases.map(({ name }) => name),

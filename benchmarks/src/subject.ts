@@ -118,8 +118,17 @@ export interface JobCallsWork {
    * - `steps`, `postponed-steps`: one job with `size` steps, whose statements are counted.
    * - `emit`: `size` events for `subscribers`, each in a transaction whose statements are counted. `emit-id` gives each an id.
    * - `children`: one job with `size` children, whose results it adds up.
+   * - `rate`: `size` jobs of a tenant with a rate.
    */
-  readonly script: 'calls' | 'dead' | 'steps' | 'postponed-steps' | 'emit' | 'emit-id' | 'children'
+  readonly script:
+    | 'calls'
+    | 'dead'
+    | 'steps'
+    | 'postponed-steps'
+    | 'emit'
+    | 'emit-id'
+    | 'children'
+    | 'rate'
   readonly size: number
   readonly subscribers?: number
 }

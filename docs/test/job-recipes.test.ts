@@ -2,8 +2,11 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { json } from 'node:stream/consumers'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { cliMain } from '../../apps/cli/test/executable.ts'
 import { freePortRange } from '../../tools/test-support/src/free-ports.ts'
@@ -142,6 +145,45 @@ describe('the fairness recipe', () => {
         startUp,
       )
       .toEqual(['page 0 of bakery', 'page 0 of megacorp', 'page 1 of megacorp'])
+  })
+})
+
+describe('the webhook recipe', () => {
+  it('delivers each webhook once, and leaves only the tenant that has refused one alone', async () => {
+    const calls: { tenant: string; id: number; atMs: number; status: number }[] = []
+    const server = createServer((request, response) => {
+      void json(request).then((body) => {
+        const { tenant, id } = body as { tenant: string; id: number }
+        const status = id === 5 && !calls.some((one) => one.id === id) ? 429 : 200
+        calls.push({ tenant, id, status, atMs: performance.now() })
+        response.writeHead(status, { 'retry-after': '3' }).end()
+      })
+    })
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    onTestFinished(() => void server.close().closeAllConnections())
+    const { printed } = start(readPage('recipes/webhooks.md'), ['webhooks.mts'], {
+      DATABASE_URL: (await postgres()).url(),
+      HOOKS_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    })
+    await expect.poll(() => calls.length || printed(), startUp).toBe(15)
+    expect(new Set(calls.filter(({ status }) => status === 200).map(({ id }) => id)).size).toBe(14)
+    const own = calls.filter(({ tenant }) => tenant === 'megacorp')
+    const refusedMs = Number(own.find(({ status }) => status === 429)?.atMs)
+    expect(Number(own[5]?.atMs) - refusedMs).toBeGreaterThan(2_990)
+    expect(calls.findIndex(({ tenant }) => tenant === 'bakery')).toBeLessThan(7)
+  })
+})
+
+describe('the recipe for batches', () => {
+  it('writes all events of one ordering key in a few statements', async () => {
+    const { printed } = await startOnPostgres(readPage('recipes/batches.md'), 'warehouse.mts')
+    const { pool } = await postgres()
+    const count = () =>
+      pool
+        .query('SELECT count(*)::int FROM loaded_orders')
+        .then(({ rows }) => rows[0].count, printed)
+    await expect.poll(count, startUp).toBe(500)
+    expect(printed().match(/^writing/gm)?.length).toBeLessThan(20)
   })
 })
 

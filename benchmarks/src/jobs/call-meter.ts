@@ -50,7 +50,7 @@ export class CallMeter {
 
   /** @param run resolves with the number of jobs that it has covered, which must be `jobs` */
   async perJob(
-    call: JobCall | 'child',
+    call: JobCall | 'child' | 'rated-job',
     jobs: number,
     run: () => Promise<number | undefined>,
   ): Promise<void> {

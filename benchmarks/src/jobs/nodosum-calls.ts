@@ -27,6 +27,7 @@ import {
 } from './job-queue.ts'
 import { runChildren } from './nodosum-children.ts'
 import { load, payload, prepareNode, type StoreKind } from './nodosum-queue.ts'
+import { runRated } from './nodosum-rates.ts'
 
 const application = 'backlog'
 const groups = 10
@@ -279,6 +280,7 @@ export async function nodosumCalls(
 
   return async (work, meter) => {
     const { script, size } = work
+    if (script === 'rate') return runRated(options, size, meter)
     if (script === 'children') return withNode((node) => runChildren(node, size, meter))
     if (script === 'steps' || script === 'postponed-steps') {
       return withNode(async (node) => {

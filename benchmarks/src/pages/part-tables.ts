@@ -5,6 +5,7 @@ import { callsTable } from '../jobs/call-cases.ts'
 import { childrenTable } from '../jobs/children-cases.ts'
 import { eventsTable } from '../jobs/event-cases.ts'
 import { jobsTable, singleJobsTable } from '../jobs/jobs-page.ts'
+import { rateTable } from '../jobs/rate-cases.ts'
 import type { Part } from '../parts.ts'
 import { redisTable } from '../redis/redis-page.ts'
 import type { CaseResult, Report } from '../statistics.ts'
@@ -136,6 +137,7 @@ const tables: Readonly<Partial<Record<Part, Table>>> = {
   ),
   events: eventsTable,
   children: childrenTable,
+  rates: rateTable,
   jetstream: table(
     { h2: '**Nodosum, SQLite**', jetstream: 'NATS JetStream, mTLS' },
     median('jobs/s', 'stored-64'),

@@ -56,6 +56,10 @@ export const cases: Readonly<Record<string, Test>> = {
     event.type === 'parent got' &&
     past.findLastIndex(({ type }) => type === 'kill') >
       past.findIndex((one) => 'family' in one && one.family === event.family),
+  'a tenant exhausts its rate': (event, past) =>
+    event.type === 'hook delivered' &&
+    past.filter((one) => one.type === event.type && one.tenant === event.tenant).length > 2,
+  'a tenant is paused': (event) => event.type === 'hook refused',
   'an idempotency key is repeated': (event, past) =>
     answered('repeat a key', /./)(event) && past.some(answered('repeat a key', /./)),
 }

@@ -61,9 +61,16 @@ export type FamilyFact =
   | { type: 'relative ended'; family: string; list: number; index: number; result: number | null }
   | { type: 'parent got'; family: string; size: number; results: (number | null)[] }
 
+export interface RateFact {
+  type: 'hook enqueued' | 'hook delivered' | 'hook refused'
+  tenant: string
+  hook: number
+}
+
 export type Fact =
   | RunEvent
   | FamilyFact
+  | RateFact
   | { type: 'call' | 'answer'; call: Call }
   | { type: 'deploy' | 'kill'; node: string }
   | { type: 'lined up'; entry: number; name: string; priority: number }

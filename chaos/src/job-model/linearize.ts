@@ -11,7 +11,9 @@ interface Candidate {
 
 /** Returns the first violation of each line. Lines are independent, which keeps the search small. */
 export function lineViolations(history: readonly Event[]): Violation[] {
-  const events = history.filter((event) => !('step' in event || 'family' in event))
+  const events = history.filter(
+    (event) => !('step' in event || 'family' in event || 'tenant' in event),
+  )
   const names = new Set(events.flatMap((event) => lineOf(event) ?? []))
   return [...names].flatMap(
     (name) => firstViolation(events.filter((event) => (lineOf(event) ?? name) === name)) ?? [],

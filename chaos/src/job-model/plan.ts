@@ -79,6 +79,12 @@ const familyCall = fc.record({
   deaths: fc.array(oneOf(false, false, false, true), { maxLength: 4, size: 'max' }),
 })
 
+const ratedCall = fc.record({
+  afterMs: caller.afterMs,
+  tenant: oneOf('north', 'north', 'south'),
+  refusals: fc.array(oneOf(false, false, false, false, true), { maxLength: 4, size: 'max' }),
+})
+
 const upTo = <Item>(maxLength: number, item: fc.Arbitrary<Item>) =>
   fc.array(item, { maxLength, size: 'max' })
 
@@ -95,6 +101,7 @@ export const plans = fc.record({
   /** How long the line-up stays paused, on virtual time. */
   pausedDays: oneOf(0, 8),
   families: fc.tuple(upTo(4, familyCall), upTo(4, familyCall)),
+  rated: upTo(3, ratedCall),
 })
 
 type ValueOf<Source> = Source extends fc.Arbitrary<infer Value> ? Value : never

@@ -8,6 +8,7 @@ import { callFamily, familiesOf, subscribers } from './families.ts'
 import type { Answer, Call, Event, Fact, Request, Violation } from './history.ts'
 import { lineViolations } from './linearize.ts'
 import { hourMs, orderingKeys, type Plan } from './plan.ts'
+import { callRated, ratedOf } from './rates.ts'
 import { runViolations, staleEntry } from './run-rules.ts'
 
 export interface Verdict {
@@ -108,6 +109,9 @@ class PlanRun implements Caller {
     const traffic = Promise.all([
       ...callers.map((actions) => this.#inTurn(actions, act)),
       this.#inTurn(interventions, intervene),
+      this.#inTurn(this.#plan.rated, (_, call) =>
+        callRated(this.#cluster.node('web'), call, recorder),
+      ),
       ...families.map((calls) =>
         this.#inTurn(calls, (_, call) => callFamily(this.#cluster.node('web'), call, recorder)),
       ),
@@ -163,7 +167,10 @@ class PlanRun implements Caller {
     return {
       ...connection.options,
       subscribers,
-      applications: [...applicationsOf(host), ...(node === 'web' ? [] : familiesOf(host))],
+      applications: [
+        ...applicationsOf(host),
+        ...(node === 'web' ? [] : [...familiesOf(host), ratedOf(host)]),
+      ],
       // On a busy machine, the test cluster's quick failure detector would add deaths that the plan lacks.
       ...(database.time === 'real' && {
         layers: {

@@ -1,6 +1,7 @@
 /** The rules for steps, attempts and idempotency keys, which need no search. */
 import { familyRule } from './families.ts'
 import type { Event, RunEvent, Violation } from './history.ts'
+import { rateRule } from './rates.ts'
 
 type OfRun = Event & RunEvent
 type OfStep = Extract<OfRun, { step: string }>
@@ -14,7 +15,7 @@ export const staleEntry = -1
 export function runViolations(history: readonly Event[]): Violation[] {
   return history.flatMap((event, at) => {
     const past = history.slice(0, at)
-    const rule = familyRule(event, past) ?? ruleBrokenBy(event, past)
+    const rule = familyRule(event, past) ?? rateRule(event, past) ?? ruleBrokenBy(event, past)
     return rule === null ? [] : [{ rule, at }]
   })
 }

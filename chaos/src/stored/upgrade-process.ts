@@ -25,7 +25,7 @@ export interface UpgradeOrder {
 /** A line of the file `journal`, which all processes share. */
 export interface UpgradeEntry {
   readonly event: 'accepted' | 'ran'
-  readonly kind: 'message' | 'job' | 'delayed job' | 'own id' | 'tick' | 'stored tick'
+  readonly kind: 'message' | 'job' | 'delayed job' | 'own id' | 'rated job' | 'tick' | 'stored tick'
   /** For a tick, its planned time. */
   readonly name: string
   readonly isUpgraded: boolean
@@ -58,7 +58,7 @@ const implementation = work.implement({
   job: (name, { schedule }) =>
     schedule
       ? run('stored tick', `${schedule.plannedAt.getTime()}`)
-      : run(name.startsWith('delayed') ? 'delayed job' : 'job', name),
+      : run((/^(delayed|rated) job/.exec(name)?.[0] ?? 'job') as UpgradeEntry['kind'], name),
 })
 
 const pool = new pg.Pool(database)
@@ -82,12 +82,21 @@ async function accept(kind: UpgradeEntry['kind'], store: (name: string) => Promi
   write('accepted', kind, name)
 }
 
+/** Nearly all of these wait for a worker that ignores their rate. */
+async function acceptRated(): Promise<void> {
+  const terms = { group: 'tenant', groupRate: { max: 2, perMs: 3_600_000 } }
+  await accept('rated job', (name) => node.enqueue(work.job, name, terms)).catch((error: Error) => {
+    if (!error.message.includes('014-rates.sql')) throw error
+  })
+}
+
 async function send(): Promise<void> {
   for (; !isResting; await sleep(100)) {
     await accept('message', (name) => node.send(work.message, name))
     await accept('job', (name) => node.enqueue(work.job, name))
     await accept('delayed job', (name) => node.enqueue(work.job, name, { delayMs }))
     await accept('own id', (id) => node.enqueue(work.message, id, { id }))
+    if (isUpgraded) await acceptRated()
   }
 }
 

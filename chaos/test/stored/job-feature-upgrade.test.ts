@@ -22,7 +22,7 @@ const patiently = { timeout: 120_000, interval: 200 }
 const everyMs = 1_000
 const names = ['a', 'b'] as const
 type Name = (typeof names)[number]
-const jobKinds = ['message', 'job', 'delayed job', 'own id'] as const
+const jobKinds = ['message', 'job', 'delayed job', 'own id', 'rated job'] as const
 
 class Journal {
   readonly #file: string

@@ -15,6 +15,7 @@ export type {
   JobChildren,
   JobEvents,
   JobGroups,
+  JobHolds,
   JobMatches,
   JobMethods,
   JobPage,

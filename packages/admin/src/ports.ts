@@ -23,6 +23,7 @@ import type {
   JobChildren,
   JobEvents,
   JobGroups,
+  JobHolds,
   JobPage,
   JobResult,
   KeptJob,
@@ -263,6 +264,11 @@ export interface JobInspector {
   steps(messageId: string): Promise<JobResult['steps']>
   events(id: string): Promise<JobEvents['events']>
   children(messageId: string): Promise<JobChildren['calls']>
+  holds(query: {
+    readonly application?: string | undefined
+    readonly group?: string | undefined
+    readonly limit: number
+  }): Promise<readonly Omit<JobHolds['holds'][number], 'reason'>[]>
   /** Resolves with null if no worker of the application names its methods. */
   methods(application: string): Promise<readonly JobMethod[] | null>
   /** Whether the access rules may hide jobs from this node. */

@@ -45,6 +45,8 @@ export interface Envelope {
   /** At most `groupConcurrencyMax` messages of one application and group run at once. Requires PostgreSQL. */
   readonly group?: string | undefined
   readonly groupConcurrencyMax?: number | undefined
+  /** At most `max` of them start within any period of `perMs`. */
+  readonly groupRate?: { readonly max: number; readonly perMs: number } | undefined
   /** Shortens the retention of the message's dead letter. With 0, none is stored. */
   readonly deadLettersKeptMs?: number | undefined
 }

@@ -35,6 +35,7 @@ export type {
   BulkOptions,
   ChildrenReport,
   EventReport,
+  GroupHold,
   Job,
   JobCause,
   JobData,

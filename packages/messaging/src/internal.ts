@@ -1,7 +1,7 @@
 /** For Nodosum's own packages. Nothing here is covered by the compatibility promises. */
 
 // For `@nodosum/jobs`, which builds on this package.
-export { captureOutgoing } from './application/checked-payload.ts'
+export { awaitValidation, captureOutgoing } from './application/checked-payload.ts'
 export { checkMethod, checkTarget, typedSendOptions } from './base/call-checks.ts'
 export { copiedOptions, copiedTarget, copyOf } from './base/copied-options.ts'
 export { declaredPaths } from './base/declared-path.ts'
@@ -57,7 +57,7 @@ export {
 } from './base/outbox-port.ts'
 export { failingHandlerTitle, stuckJobsTitle } from './base/problem-titles.ts'
 export { isTooLarge, sizeLimitOf, tooLarge } from './base/size-limit.ts'
-export { validate } from './base/standard-schema.ts'
+export { type ValidationResult, validate } from './base/standard-schema.ts'
 export { groupOf, isRule, keyOf, otherGroup, targetWithKey } from './base/target.ts'
 export { isEvent } from './contracts/definitions.ts'
 export type { DurableMessage } from './contracts/enqueue-call.ts'
@@ -66,6 +66,7 @@ export { callHandler, HandlerContext, type Origin } from './contracts/handler-co
 export {
   checkImplementations,
   isImplementation,
+  payloadInvalid,
   unwrap,
   validateOutput,
 } from './contracts/implement.ts'

@@ -54,6 +54,7 @@ export function messageOf(
   if (row.run_at_ms) message.runAtMs = Number(row.run_at_ms)
   if (Number(row.turn) > 0) message.turn = Number(row.turn)
   if (row.group_key) message.groupKey = row.group_key as string
+  if (row.rate_ms) message.hasGroupRate = true
   return message
 }
 

@@ -70,7 +70,7 @@ it('names each cause for which jobs wait, and no other', async () => {
     for (let count = 0; count < 10; count++) await web.enqueue(queue(name).run, 'x', terms[name])
 
   const causes = {
-    tenants: "6 jobs wait for their group's groupConcurrencyMax.",
+    tenants: "6 jobs wait for their group's limit.",
     ordered: '9 jobs wait behind an earlier job with the same orderingKey.',
     paused: 'The queue is paused.',
     plain:

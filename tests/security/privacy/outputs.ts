@@ -109,6 +109,7 @@ const queries: Readonly<Record<string, readonly string[]>> = {
   ],
   '/api/v1/job-events': [`?id=${canary('jobId')}event`],
   '/api/v1/job-counts': ['', `?group=${canary('group')}`],
+  '/api/v1/job-holds': ['', `?group=${canary('group')}`],
   '/api/v1/job-overview': ['', '?recentOf=shop'],
   '/api/v1/job-search': [
     `${canary('jobId')}good`,

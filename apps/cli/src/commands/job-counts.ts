@@ -4,6 +4,7 @@ import { type Command, Option } from 'commander'
 import { type AdminFlags, adminCommand } from '../admin-command.ts'
 import { Failure } from '../failure.ts'
 import { ago } from '../format.ts'
+import { reportHolds } from '../group-holds.ts'
 import { groupOption, jobStates } from '../job-filters.ts'
 import { type CountFlags, fetchCounts, request, skippedOf } from '../job-request.ts'
 import { paint, printNotice, show, table } from '../output.ts'
@@ -60,6 +61,7 @@ async function count(flags: CountFlags): Promise<void> {
       'Finished jobs are not counted. "nodosum jobs list --group NAME" shows the kept ones',
     )
   for (const line of pauseLines(counts)) printNotice(line)
+  if (counts.applications.some(({ waiting }) => waiting > 0)) await reportHolds(flags)
   reportSkipped(skipped)
 }
 
@@ -86,6 +88,7 @@ async function countGroups(flags: GroupFlags): Promise<void> {
   if (rows.length === 0) await suggestApplication(flags)
   else if (found.groups.every(({ group }) => group === null))
     printNotice('To tell tenants apart, pass the option group to enqueue and setSchedule')
+  if (state === 'waiting' && rows.length > 0) await reportHolds(flags)
   if (found.isPartial) printNotice('Some jobs or groups were not counted')
   reportRestricted(found.isRestricted, 'jobs')
   reportSkipped(skipped)

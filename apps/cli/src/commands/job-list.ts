@@ -2,6 +2,7 @@ import type { ClusterReport, JobPage, KeptJob } from '@nodosum/admin'
 import { type Command, Option } from 'commander'
 import { type AdminFlags, adminCommand, createClient } from '../admin-command.ts'
 import { integerIn } from '../format.ts'
+import { reportHolds } from '../group-holds.ts'
 import {
   hasSelection,
   jobStates,
@@ -72,6 +73,8 @@ async function list(flags: ListFlags): Promise<void> {
     printNotice(
       "Some payloads are not shown. That needs the payloads scope, a size of at most 32 KiB, and for a finished job its method's keepPayload",
     )
+  if (jobs.some(({ state, group }) => state === 'waiting' && group !== undefined))
+    await reportHolds(flags)
   reportRestricted(page.isRestricted, 'jobs')
   if (unread.length > 0)
     printNotice(`There may be more; raise --limit, or pass --state ${unread.join(' or ')}`)

@@ -3,6 +3,7 @@ import type { Command } from 'commander'
 import { type AdminFlags, adminCommand } from '../admin-command.ts'
 import { Failure } from '../failure.ts'
 import { bytes, methodName } from '../format.ts'
+import { reportHolds } from '../group-holds.ts'
 import { rejectEmptyFilters } from '../job-filters.ts'
 import { request } from '../job-request.ts'
 import { attemptsOf, causeOf, durationOf, stateOf } from '../job-table.ts'
@@ -108,6 +109,8 @@ async function showOne(id: string, flags: ShowFlags): Promise<void> {
     ? await request<Payload>(flags, 'get', `${pathOf(job.messageId)}/payload`)
     : {}
   show(flags, { ...job, payload, ...(await fetchResult(job, flags)) }, describe)
+  if (job.state === 'waiting' && job.group !== undefined)
+    await reportHolds({ ...flags, application: job.application, group: job.group })
 }
 
 /** Says on stderr what cannot be read, because the rest of the job is still worth showing. */

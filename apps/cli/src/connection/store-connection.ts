@@ -65,7 +65,7 @@ async function sealedFilterOf(request: Request): Promise<string | undefined> {
   if (/\/(pause|resume|job-by-id|stored-schedules|stored-schedules\/run)$/.test(pathname))
     return undefined
   if (/\/(job-events|children)$/.test(pathname)) return 'This command'
-  if (pathname.endsWith('/job-groups')) return 'A count by group'
+  if (/\/job-(groups|holds)$/.test(pathname)) return 'A count by group'
   const body = JSON.parse((await request.clone().text()) || '{}')
   const flags = {
     method: '--method',

@@ -31,8 +31,7 @@ export function waitCauses(jobs: ApplicationJobs, { paused, outsiders }: JobOver
       `${list(methods)} ${methods.length === 1 ? 'is' : 'are'} paused.`,
   )
   const held = present(
-    group > 0 &&
-      `${jobsWait(group)} for ${group === 1 ? 'its' : 'their'} group's groupConcurrencyMax.`,
+    group > 0 && `${jobsWait(group)} for ${group === 1 ? 'its' : 'their'} group's limit.`,
     orderingKey > 0 && `${jobsWait(orderingKey)} behind an earlier job with the same orderingKey.`,
   )
   const causes = [...ofAll, ...held, ...ofSome]

@@ -21,7 +21,7 @@ it.each<[string, Partial<ApplicationJobs>, Partial<JobOverview>?]>([
     { outsiders: ['worker'] },
   ],
   [
-    "10 jobs wait for their group's groupConcurrencyMax.",
+    "10 jobs wait for their group's limit.",
     { heldBy: { group: 10, orderingKey: 0 }, limits: full },
   ],
   [
@@ -29,7 +29,7 @@ it.each<[string, Partial<ApplicationJobs>, Partial<JobOverview>?]>([
     { heldBy: { group: 0, orderingKey: 1 } },
   ],
   [
-    "None of its 3 workers has a free slot. The limit is handlerConcurrencyMax. 4 jobs wait for their group's groupConcurrencyMax.",
+    "None of its 3 workers has a free slot. The limit is handlerConcurrencyMax. 4 jobs wait for their group's limit.",
     { heldBy: { group: 4, orderingKey: 0 }, limits: full },
   ],
   [

@@ -2,6 +2,7 @@ import type { FailedDelivery, JobState } from '@nodosum/kernel'
 import type {
   ChildrenReport,
   EventReport,
+  GroupHold,
   JobLabels,
   JobMethod,
   MissingNode,
@@ -63,6 +64,14 @@ export interface JobGroups extends Pick<JobPage, 'missing' | 'isRestricted'> {
   readonly groups: readonly { readonly group: string | null; readonly count: number }[]
   /** Set if some jobs or groups were not counted. */
   readonly isPartial?: boolean | undefined
+}
+
+/** The groups whose limit holds jobs back. */
+export interface JobHolds extends Pick<JobPage, 'missing' | 'isRestricted'> {
+  /** `reason` completes "The group waits …". */
+  readonly holds: readonly (GroupHold & { readonly reason: string })[]
+  /** Set if there are more. */
+  readonly isPartial?: true | undefined
 }
 
 /** The events with one id. */

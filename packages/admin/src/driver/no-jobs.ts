@@ -22,7 +22,7 @@ export const noJobs: NodeJobs = {
   },
   jobInspector: {
     ...{ list: fail, reports: fail, stores: fail, read: fail, status: fail },
-    ...{ steps: fail, events: fail, children: fail, methods: fail, limitsOf: fail },
+    ...{ steps: fail, events: fail, children: fail, holds: fail, methods: fail, limitsOf: fail },
     unreachable: () => [],
     isRestricted: () => false,
     schedules: {

@@ -34,6 +34,7 @@ import {
   isMove,
 } from '../engine/ending.ts'
 import { Successors } from '../enqueue/successors.ts'
+import type { PostponedRun } from '../records/run-history.ts'
 import { type AbortCause, abortCauseError, timeoutMessage } from './abort-causes.ts'
 import { AttemptOutputs, type OutputDependencies } from './attempt-outputs.ts'
 import { DrainNotice } from './drain-notice.ts'
@@ -357,7 +358,7 @@ export class Attempt implements ArrivedJob {
     return signal
   }
 
-  postpone(delayMs: number, awaitsChildren?: true): never {
+  postpone(delayMs: number, terms: Pick<PostponedRun, 'awaitsChildren' | 'pausesGroup'> = {}): never {
     if (typeof delayMs !== 'number' || !(delayMs <= yearMs))
       throw invalid(
         `context.postpone(delayMs) takes a number of milliseconds up to a year, not ${described(delayMs)}`,
@@ -377,8 +378,8 @@ export class Attempt implements ArrivedJob {
     throw this.#move(
       this.#postponed('requested', Math.max(0, delayMs), {
         ...marks,
+        ...terms,
         isRequested: true,
-        awaitsChildren,
       }),
     )
   }
@@ -415,7 +416,7 @@ export class Attempt implements ArrivedJob {
       step: this.step.bind(this) as Parent['step'],
       sleep: (delayMs) => {
         // The delay that the handler has asked for may be shorter.
-        throw this.#postponement ?? this.postpone(delayMs, true)
+        throw this.#postponement ?? this.postpone(delayMs, { awaitsChildren: true })
       },
     }
   }

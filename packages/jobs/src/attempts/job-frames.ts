@@ -174,12 +174,14 @@ function historyEntryOf({ code, message, cause }: NodosumError): HistoryEntry {
   }
 }
 
+const runFlags = ['isRequested', 'awaitsChildren', 'pausesGroup']
+
 /** The frame does not tell `replay` from `drain`. A job whose key was busy has not run. */
 function parseRun(text: unknown): Pick<Interruption & { kind: 'postponed' }, 'why' | 'run'> {
   if (typeof text !== 'string') return { why: 'key-busy' }
   const run = Object.fromEntries(
     Object.entries(parseRecord(text)).filter(([name, value]) =>
-      name === 'isRequested' || name === 'awaitsChildren' ? value === true : Number.isFinite(value),
+      runFlags.includes(name) ? value === true : Number.isFinite(value),
     ),
   )
   return { why: run.isRequested ? 'requested' : 'drain', run }

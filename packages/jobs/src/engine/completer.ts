@@ -186,21 +186,34 @@ export class Completer<Call extends Envelope> {
       to: 'queued',
       attempts: message.attempts - 1,
       dueMs: nowMs + delayMs,
-      deferredMs: Math.max(0, Math.ceil(delayMs) - shortPostponementMs),
+      deferredMs: deferralOf(delayMs),
       goesBehind,
       ...(mayBeWoken && { wokenMs: nowMs }),
     })
   }
 
+  /** Keeps the jobs that share a job's rate from starting. Resolves with false if it has none. */
+  async pauseGroup({ application }: StoredMessage, call: Call, forMs: number): Promise<boolean> {
+    const { store, state, nowMs } = this.#dependencies
+    const { key = '', rate } = groupLimitOf(call) ?? {}
+    if (rate === undefined || store.shared === null) return false
+    const [{ queues }, group] = [store.shared, { application, key, perMs: rate.perMs }]
+    const untilMs = nowMs() + Math.ceil(forMs)
+    await state.persist(() => queues.pauseGroup(group, nowMs(), Math.max(0, untilMs - nowMs())))
+    return true
+  }
+
   /**
    * Like `postpone`, for a job whose handler has asked for it. The job is deleted instead if it has to give way.
    *
+   * @param isPause its group waits for the delay, so the job itself goes back to its place at once
    * @returns whether it is still there
    */
   async postponeUnlessReplaced(
     message: StoredMessage,
     call: Call,
     delayMs: number,
+    isPause: boolean,
   ): Promise<boolean> {
     if (await this.#mustGiveWay(message)) {
       const job = {
@@ -213,7 +226,9 @@ export class Completer<Call extends Envelope> {
       this.ended(message, call)
       return false
     }
-    await this.postpone(message, call, delayMs, true, true)
+    const back = { attempts: message.attempts - 1, deferredMs: deferralOf(delayMs) }
+    if (isPause) await this.requeue(message, call, { to: 'queued', ...back })
+    else await this.postpone(message, call, delayMs, true, true)
     // A replacement that has arrived meanwhile would otherwise wait for the whole delay.
     if (!(await this.#mustGiveWay(message))) return true
     return !(await this.#giveWay(message, call, message.attempts - 1))
@@ -385,6 +400,10 @@ export class Completer<Call extends Envelope> {
       return isRetry ? settled.then(() => true) : settled
     })
   }
+}
+
+function deferralOf(delayMs: number): number {
+  return Math.max(0, Math.ceil(delayMs) - shortPostponementMs)
 }
 
 function parseObject(text: string): object | null {

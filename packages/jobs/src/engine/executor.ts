@@ -91,7 +91,8 @@ export class Executor<Call extends Envelope> {
         claim.slot?.release()
         return completer.deadLetterMalformed(message).catch(state.reportError)
       }
-      if (!affordsCrash(message.failures, attempts - 1, call))
+      // A claim counts toward its group's rate, so such a job must neither wait for a slot nor go back.
+      if (message.hasGroupRate || !affordsCrash(message.failures, attempts - 1, call))
         poller.claimer(application).forbidPrefetch(claim.route.text)
       if (this.#mayStart(message, call, claim)) {
         const wanted = isWanted ?? this.#children?.isWanted(call) ?? true
@@ -149,8 +150,9 @@ export class Executor<Call extends Envelope> {
       return false
     // After its lease, another node may have rescued the job, and a caller may have cancelled it.
     if (atMs >= message.dueMs) return false
-    // The job was stored without its limit, by a handoff or by a release before migration 10. The way back adds that.
-    if (message.groupKey === undefined && groupLimitOf(call) && store.shared !== null) return false
+    // The row lacks a limit of its envelope, as after a handoff, or if an earlier release has written it. The way back adds that.
+    const mayLackLimit = message.groupKey === undefined || (call.groupRate && !message.hasGroupRate)
+    if (mayLackLimit && groupLimitOf(call) && store.shared !== null) return false
     if (
       attemptsLeft(message.failures, message.attempts - 1, call) <= 0 ||
       workers.isPaused?.(message.application, call)
@@ -317,7 +319,9 @@ export class Executor<Call extends Envelope> {
     else {
       // Its handler has ended the run, so no worker can still be running the job.
       const asleep = { ...message, failures: withoutDoubt(message.failures) }
-      if (!(await completer.postponeUnlessReplaced(asleep, next, delayMs))) return
+      const isPause =
+        run?.pausesGroup === true && (await completer.pauseGroup(message, call, delayMs))
+      if (!(await completer.postponeUnlessReplaced(asleep, next, delayMs, isPause))) return
     }
     // A job that has made progress may sleep for as long as it likes.
     if (run?.expectedDurationMs !== undefined && runHistory === call.runHistory)

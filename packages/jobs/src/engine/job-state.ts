@@ -11,7 +11,7 @@
  * | `completed` | Its handler has returned                       | deleted                           |                            |
  *
  * A `queued` job behind an older one with the same ordering key is also `parked`, which hides it from claims.
- * One that would exceed its `groupConcurrencyMax` is `blocked` in the same way.
+ * One that would exceed its `groupConcurrencyMax` or `groupRate` is `blocked` in the same way.
  *
  * Only a claim leads to `running`, and only `Lease.settle` ends a claim. A shared store makes that change only if the
  * row still matches `expectedRow`. The exception is a completion, which counts whichever attempt reports it.

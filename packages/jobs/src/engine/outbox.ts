@@ -380,7 +380,12 @@ export class Outbox<
 
   /** Call this when a member has ended. If it has crashed, it could not report the jobs that it had claimed. @internal */
   memberGone(): void {
-    if (this.#lease.isShared) this.#poison.search()
+    const { store, self, turnTakers } = this.#dependencies
+    if (store.shared === null) return
+    this.#poison.search()
+    // The member may have had the only timer of a group that waits for its rate. One node is enough to replace it.
+    if ((turnTakers?.()[0] ?? self) === self && !this.#state.isClosed)
+      store.shared.queues.recoverGroups().catch(this.#state.reportError)
   }
 
   countTables(tables: TableSizes): void {

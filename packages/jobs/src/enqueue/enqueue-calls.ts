@@ -36,6 +36,7 @@ import {
   type JobSubject,
   newJob,
 } from './new-job.ts'
+import { type PayloadParser, withPayloadKeys } from './payload-keys.ts'
 
 const emitCall = 'emit(event, payload, options)'
 const emitNames = ['id', 'transaction', 'orderingKey', 'group', 'headers', 'correlationId']
@@ -44,7 +45,7 @@ const emitOptions: CallOptions = new Map(
 )
 
 /** What differs between a node and a job client. */
-export interface Producer {
+export interface Producer extends PayloadParser {
   /** How errors name the object that has the calls. */
   readonly name: 'node' | 'client'
   readonly scheduler: Scheduler
@@ -77,15 +78,6 @@ export function enqueueCalls(producer: Producer): EnqueueCalls {
   const { scheduler, subscribers, serversStore, logger, outgoing } = producer
   const enqueueCall = `${producer.name}.enqueue(method, payload, options)`
 
-  function withPayload<Result>(
-    subject: MessageMethod | EventDefinition,
-    payload: unknown,
-    store: (encoded: EncodedPayload) => Promise<Result>,
-  ): Promise<Result> {
-    const encoded = producer.encode(subject, payload)
-    return encoded instanceof Promise ? encoded.then(store) : store(encoded)
-  }
-
   /** Runs `store` inside the outgoing middleware, with the caller's transaction bound. */
   async function storeOne(
     { application, name: method }: MessageMethod,
@@ -108,10 +100,11 @@ export function enqueueCalls(producer: Producer): EnqueueCalls {
     checkMethod(enqueueCall, 'message', method)
     const checked = checkedOptions(enqueueCall, given, scheduler.wallMs())
     return await storeOne(method, payload, checked, (options) =>
-      withPayload(method, payload, (encoded) => {
-        const job = contractJob(producer, enqueueCall, method, encoded, options)
-        return producer.store([job], options.transaction)
-      }),
+      whenReady(producer.encode(method, payload), (encoded) =>
+        whenReady(contractJob(producer, enqueueCall, method, encoded, options), (job) =>
+          producer.store([job], options.transaction),
+        ),
+      ),
     )
   }
 
@@ -124,7 +117,7 @@ export function enqueueCalls(producer: Producer): EnqueueCalls {
     checkJobOptions(emitCall, given, emitOptions)
     const own = subscribers.of(event)
     const store = ({ id, ...options }: EmitOptions): Promise<Enqueued[]> =>
-      withPayload(event, payload, async (encoded) => {
+      whenReady(producer.encode(event, payload), async (encoded) => {
         const { transaction } = options
         const storeFor = eventStore(producer, event, encoded, options, id?.toWellFormed())
         if (serversStore === null) return await storeFor(own)
@@ -146,13 +139,15 @@ export function enqueueCalls(producer: Producer): EnqueueCalls {
       enqueueMany(scheduler, producer.binder, method, payloads, shared, async (payload, given) => {
         const checked = checkedOptions(enqueueManyCall, given, scheduler.wallMs())
         const encoded = await producer.encode(method, payload)
+        const keyed = await withPayloadKeys(producer, method, encoded, checked)
         const jobOf = (options: CheckedOptions): CallJob =>
-          contractJob(producer, enqueueManyCall, method, encoded, options)
-        producer.check(jobOf(checked))
+          keyedJob(producer, enqueueManyCall, method, encoded, options)
+        producer.check(jobOf(keyed))
         return {
           bytes: encoded.bytes.length,
+          orderingKey: keyed.orderingKey,
           store: () =>
-            storeOne(method, payload, checked, (options) =>
+            storeOne(method, payload, keyed, (options) =>
               producer.store([jobOf(options)], options.transaction),
             ),
         }
@@ -174,8 +169,10 @@ function eventStore(
   return async (methods, subscribers) => {
     if (methods.length === 0 || isRepeat) return []
     const family = id === undefined ? undefined : eventFamily(event, id, methods, [...earlier])
-    const jobs = methods.map((method) => {
-      const job = contractJob(producer, emitCall, method, payload, options)
+    const building = allReady(methods, (one) =>
+      contractJob(producer, emitCall, one, payload, options),
+    )
+    const jobs = (building instanceof Promise ? await building : building).map((job) => {
       const features = withCause(job.call.features as JobFeatures, cause, family && event.keepMs)
       return { ...job, call: { ...job.call, features, subscribers }, isOfEvent: true, family }
     })
@@ -187,8 +184,48 @@ function eventStore(
   }
 }
 
-/** Builds the job of a contract's method. */
+/** Builds the job of a contract's method. It returns a promise only if the method's keys need an async schema. */
 export function contractJob(
+  producer: Producer,
+  call: string,
+  declared: MessageMethod,
+  payload: EncodedPayload,
+  options: CheckedOptions,
+): CallJob | Promise<CallJob> {
+  const keyed = withPayloadKeys(producer, declared, payload, options, call === emitCall)
+  return keyed instanceof Promise
+    ? keyed.then((later) => keyedJob(producer, call, declared, payload, later))
+    : keyedJob(producer, call, declared, payload, keyed)
+}
+
+function whenReady<Value, Result>(
+  value: Value | Promise<Value>,
+  next: (value: Value) => Promise<Result>,
+): Promise<Result> {
+  return value instanceof Promise ? value.then(next) : next(value)
+}
+
+function allReady<Item, Result>(
+  items: readonly Item[],
+  build: (item: Item) => Result | Promise<Result>,
+): Result[] | Promise<Result[]> {
+  const results: Result[] = []
+  for (const [at, item] of items.entries()) {
+    const result = build(item)
+    // One at a time, so that no rejection is left without a handler.
+    if (result instanceof Promise)
+      return result.then(async (one) => [
+        ...results,
+        one,
+        ...(await allReady(items.slice(at + 1), build)),
+      ])
+    results.push(result)
+  }
+  return results
+}
+
+/** @param options has the keys of the payload */
+function keyedJob(
   producer: Producer,
   call: string,
   declared: MessageMethod,

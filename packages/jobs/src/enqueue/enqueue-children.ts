@@ -44,7 +44,7 @@ export async function childJobs(
   let bytes = 0
   const add = async (index: number, payload: unknown, checked: CheckedOptions): Promise<string> => {
     const encoded = await producer.encode(method, payload)
-    const job = contractJob(producer, childrenCall, method, encoded, checked)
+    const job = await contractJob(producer, childrenCall, method, encoded, checked)
     const features = withCause(job.call.features as JobFeatures, { parent }, childKeepMs)
     const id = childIdOf(key, index)
     jobs[index] = { ...job, id, family, call: { ...job.call, features } }

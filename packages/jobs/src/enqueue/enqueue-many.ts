@@ -27,10 +27,11 @@ const keptBatchesMax = 8
 /** A job that is validated and encoded. */
 interface PreparedJob {
   readonly bytes: number
+  readonly orderingKey: string | undefined
   store(): Promise<Enqueued>
 }
 
-type Job = PreparedJob & Pick<EnqueueOptions, 'id' | 'orderingKey'>
+type Job = PreparedJob & Pick<EnqueueOptions, 'id'>
 
 /** Prepares all jobs, and then stores them in batches. */
 export async function enqueueMany(
@@ -59,8 +60,7 @@ export async function enqueueMany(
         if (each !== undefined)
           owns[index] ??= ownOptionsOf(enqueueManyCall, each, all[index], index)
         const merged = copiedOptions({ ...shared, ...owns[index] })
-        const { id, orderingKey } = merged
-        return { ...(await prepare(all[index], merged)), id, orderingKey }
+        return { ...(await prepare(all[index], merged)), id: merged.id }
       } catch (error) {
         if (isNodosumError(error)) Object.assign(error, { details: { ...error.details, index } })
         throw error

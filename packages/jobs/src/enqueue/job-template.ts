@@ -18,7 +18,8 @@ export async function jobOfSchedule(
   given: EnqueueOptions,
 ): Promise<CallJob> {
   const options = checkedOptions(call, given, 0)
-  const job = contractJob(producer, call, method, await producer.encode(method, payload), options)
+  const encoded = await producer.encode(method, payload)
+  const job = await contractJob(producer, call, method, encoded, options)
   return { ...job, call: { ...job.call, sender: producer.sender } }
 }
 

@@ -33,6 +33,7 @@ import type { NewJob } from './store-jobs.ts'
 
 const delayMsMax = 3_153_600_000_000
 const onlyForSend = ['guarantee', 'confirm', 'timeoutMs', 'signal']
+const groupLimits = ['groupConcurrencyMax', 'groupRate'] as const
 const jobOptionNames = [...jobOptions.keys()] as (keyof JobOptions)[]
 
 export const enqueueOptions: CallOptions = new Map([
@@ -103,10 +104,12 @@ export function newJob(
   defaults: Pick<OutboxOptions, 'deliveriesMax' | 'expiresInMs'>,
 ): CallJob {
   const { to: given = { kind: 'any', key: null }, idempotencyKey, group } = options
-  if (group === undefined && options.groupConcurrencyMax !== undefined)
-    throw invalid('groupConcurrencyMax requires a group: node.enqueue(method, payload, { group })')
+  const limit = group === undefined && groupLimits.find((one) => options[one] !== undefined)
+  if (limit) throw invalid(`${limit} requires a group: node.enqueue(method, payload, { group })`)
   const to = idempotencyKey === undefined ? given : targetWithKey(given, idempotencyKey)
-  const option = (one: keyof JobOptions): number | undefined => options[one] ?? declared?.job?.[one]
+  const option = <Name extends keyof JobOptions>(one: Name): JobOptions[Name] =>
+    options[one] ?? declared?.job?.[one]
+  const groupRate = option('groupRate')
   const call: StoredCall = {
     to: copiedTarget(to),
     isOwnerImplied: to !== given || undefined,
@@ -131,6 +134,7 @@ export function newJob(
       method === null ? undefined : jobOptionNames.filter((one) => options[one] !== undefined),
     group: group?.toWellFormed(),
     groupConcurrencyMax: option('groupConcurrencyMax'),
+    groupRate: groupRate && { max: groupRate.max, perMs: Math.ceil(groupRate.perMs) },
     deadLettersKeptMs: option('deadLettersKeptMs'),
     features: copy ? undefined : featuresOf(declared, options.id),
   }

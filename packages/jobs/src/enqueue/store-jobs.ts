@@ -10,7 +10,7 @@ import type {
 import type { Enqueued } from '@nodosum/messaging'
 import type { Envelope } from '../ports.ts'
 import type { Family } from '../records/families.ts'
-import { groupLimitOf } from '../records/group-limit.ts'
+import { groupLimitOf, requireGroupLimits } from '../records/group-limit.ts'
 import { messageIdWith, uniqueKeyIn, uniqueKeyOf } from '../records/job-ids.ts'
 import { recordGraceMs } from '../records/job-status.ts'
 import { requireShared, requireTransactions } from '../store/require-shared.ts'
@@ -72,7 +72,7 @@ interface WriteTerms {
 
 /**
  * Checks jobs against their store, builds their rows and writes them. Several jobs are those of one event or family, or
- * come with `write`. It awaits nothing before the write, so that the rows reach a transaction before the caller's COMMIT.
+ * come with `write`. It awaits nothing that is known before the write, so that the rows reach a transaction before the caller's COMMIT.
  *
  * @throws `CONFIG_INVALID` if the store cannot keep a job's promises, and the errors of the store
  */
@@ -83,7 +83,11 @@ export async function storeJobs<Call extends Envelope>(
 ): Promise<Enqueued[]> {
   const { store, expect } = writer
   if (transaction !== undefined) requireTransactions(store, 'the option transaction')
-  for (const job of jobs) checkJob(store, job)
+  for (const job of jobs) {
+    checkJob(store, job)
+    const checking = requireGroupLimits(store, job.call, transaction)
+    if (checking !== null) await checking
+  }
   const nowMs = writer.nowMs()
   const built = jobs.map((job) => rowOf(writer, job, nowMs))
   const expected =
@@ -134,7 +138,6 @@ function checkJob(store: MessageStore, { call, family }: NewJob): void {
   if (family !== undefined) requireShared(store, 'emit(…, { id })')
   if (call.features?.id !== undefined) requireShared(store, 'enqueue(…, { id })')
   if (call.orderingKey !== undefined) requireShared(store, 'orderingKey')
-  if (groupLimitOf(call)) requireShared(store, 'groupConcurrencyMax')
 }
 
 function rowOf<Call extends Envelope>(

@@ -21,6 +21,7 @@ import {
   isRule,
   Subscribers,
   type TransactionBinder,
+  validate,
   validateOutput,
 } from '@nodosum/messaging/internal'
 import { enqueueCalls, type Producer } from '../enqueue/enqueue-calls.ts'
@@ -90,6 +91,8 @@ export function jobClient(
       if (declared instanceof Promise) return declared as Promise<EncodedPayload>
       return codec.take(declared, 'payload')
     },
+    parse: (method, { bytes, cbor }) =>
+      validate(method.payload, codec.decode(bytes, cbor), 'payload'),
     laneOf: (_application, name = 'default') => ({
       name: parseStreamName(name, 'lane'),
       class: 'interactive',

@@ -1,3 +1,4 @@
+import { type CallOptions, callFlag, checkCallOptions } from '@nodosum/kernel/options/internal'
 import type { JobContext, JobMethod, Session } from '@nodosum/messaging'
 import {
   type Envelope,
@@ -67,11 +68,16 @@ export class AttemptContext extends HandlerContext {
   }
 }
 
+const postponeOptions: CallOptions = new Map([['wholeGroup', callFlag]])
+
 /** The context of a method that is declared with `job()`. */
 export class JobRun extends AttemptContext implements JobAttempt {
   readonly #attempt = AttemptContext.attemptOf(this)
 
-  readonly postpone: JobContext['postpone'] = (delayMs) => this.#attempt.postpone(delayMs)
+  readonly postpone: JobContext['postpone'] = (delayMs, options) => {
+    checkCallOptions('context.postpone(delayMs, options)', options, postponeOptions)
+    return this.#attempt.postpone(delayMs, { pausesGroup: options?.wholeGroup || undefined })
+  }
   readonly step = ((...step: Parameters<Attempt['step']>) =>
     this.#attempt.step(...step)) as JobContext['step']
   readonly progress: JobContext['progress'] = (value) => this.#attempt.progress(value)

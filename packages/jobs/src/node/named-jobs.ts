@@ -6,7 +6,13 @@ import { newJob } from '../enqueue/new-job.ts'
 import { AttemptContext } from './job-contexts.ts'
 import type { NodeProducer } from './node-producer.ts'
 
-const unsupported = ['priority', 'crashesMax', 'groupConcurrencyMax', 'deadLettersKeptMs']
+const unsupported = [
+  'priority',
+  'crashesMax',
+  'groupConcurrencyMax',
+  'groupRate',
+  'deadLettersKeptMs',
+]
 
 /** Jobs whose ids a layer above chooses. The store does not deduplicate them. */
 export interface NamedJobs {

@@ -2,6 +2,7 @@ import { type DatabaseClient, type NodeId, NodosumError, type Tracing } from '@n
 import type { EncodedPayload } from '@nodosum/kernel/codec'
 import type { Enqueued, EventDefinition, MessageMethod } from '@nodosum/messaging'
 import {
+  awaitValidation,
   captureOutgoing,
   type DurableMessage,
   invalid,
@@ -9,10 +10,13 @@ import {
   type Subscribers,
   type TransactionBinder,
   tracedFailure,
+  type ValidationResult,
+  validate,
   withTrace,
 } from '@nodosum/messaging/internal'
 import type { Producer } from '../enqueue/enqueue-calls.ts'
-import { type CallJob, type JobSubject, newJob } from '../enqueue/new-job.ts'
+import { type CallJob, type CheckedOptions, type JobSubject, newJob } from '../enqueue/new-job.ts'
+import { withPayloadKeys } from '../enqueue/payload-keys.ts'
 import { authorizeSend } from '../queries/job-access.ts'
 import { eventOf } from '../records/families.ts'
 import { orderingKeyOf } from '../records/job-ids.ts'
@@ -68,6 +72,19 @@ export class NodeProducer implements Producer {
     return captureOutgoing(environment, subject, subject.payload, payload, 'payload', { leftMs })
   }
 
+  parse(
+    method: MessageMethod,
+    { bytes, cbor }: EncodedPayload,
+  ): ValidationResult | Promise<ValidationResult> {
+    const { environment } = this.#host
+    const validation = validate(method.payload, environment.codec.decode(bytes, cbor), 'payload')
+    if (!(validation instanceof Promise)) return validation
+    const waiting = { leftMs: environment.options.sendTimeoutMs }
+    return awaitValidation(environment, method, 'payload', validation, waiting).then(
+      () => validation,
+    )
+  }
+
   laneOf(application: string, name: string | undefined): JobSubject['lane'] {
     const endpoint = this.#host.application(application)
     return name === undefined ? endpoint : endpoint.lane(name)
@@ -121,7 +138,14 @@ export class NodeProducer implements Producer {
       : undefined
     const call = isBroadcast ? 'broadcast' : 'send'
     const subject = { call, application, method, declared, payload, lane, copy }
-    const job = newJob(subject, { ...options, to }, this.options)
+    const keying = withPayloadKeys<CheckedOptions>(this, declared, payload, { ...options, to })
+    const keyed = keying instanceof Promise ? await keying : keying
+    // The copy for an absent member must not hold up those for the others.
+    const orderingKey =
+      isBroadcast && keyed.orderingKey !== undefined
+        ? orderingKeyOf(JSON.stringify([to, keyed.orderingKey]))
+        : keyed.orderingKey
+    const job = newJob(subject, { ...keyed, orderingKey }, this.options)
     return ((await this.storeUntraced([job], options.transaction))[0] as Enqueued).messageId
   }
 

@@ -37,6 +37,7 @@ export function parseStoredCall(envelope: string): StoredCall | null {
     isAbsentOr(isNumber, notBeforeMs, redeliveryMinMs, redeliveryMaxMs, handlerTimeoutMs) &&
     isAbsentOr(Number.isSafeInteger, call.priority, call.crashesMax, call.groupConcurrencyMax) &&
     isAbsentOr(isNumber, call.deadLettersKeptMs) &&
+    isAbsentOr(isRate, call.groupRate) &&
     isAbsentOr(isTextMap, call.headers) &&
     isAbsentOr(isFeatures, call.features) &&
     isAbsentOr(isSender, call.sender)
@@ -63,6 +64,10 @@ function isFeatures(features: unknown): boolean {
     isAbsentOr(isNumber, features.ownKeepMs, features.familyKeepMs) &&
     isAbsentOr(isTick, features.schedule)
   )
+}
+
+function isRate(rate: unknown): boolean {
+  return isRecord(rate) && Number.isSafeInteger(rate.max) && isNumber(rate.perMs)
 }
 
 function isSender(sender: unknown): boolean {

@@ -9,6 +9,7 @@ import {
 import type {
   ChildrenReport,
   EventReport,
+  GroupHold,
   JobData,
   JobMethod,
   JobStoreNodes,
@@ -24,6 +25,7 @@ import { decodeValue, unstorable } from '../records/job-values.ts'
 import { openedValue } from '../records/kept-job.ts'
 import type { FoundJob } from '../waiters/job-waiters.ts'
 import type { WorkerLimit } from '../workers/worker-slots.ts'
+import type { HoldsRequest } from './group-holds.ts'
 import { type AccessContext, denialOf, isRestricted } from './job-access.ts'
 import type { JobList, JobListOptions } from './job-api.ts'
 import { checkMessageId, type JobAddress } from './job-arguments.ts'
@@ -221,6 +223,11 @@ export class JobInspector {
   /** Reads a job's last calls of `context.children`. */
   children(id: string): Promise<ChildrenReport<FamilyJob>[]> {
     return this.#askShared({ verb: 'children', id })
+  }
+
+  /** Finds up to `limit` groups in each store whose limit holds jobs back. */
+  holds(request: HoldsRequest): Promise<GroupHold[]> {
+    return this.#askShared({ verb: 'holds', ...request })
   }
 
   async #askShared<Row>(query: JobQuery): Promise<Row[]> {

@@ -4,6 +4,7 @@ import { type BulkRequest, changeAll } from './change-all.ts'
 import { changeByAddress, changeByMessageId, type JobChange, stopJob } from './change-job.ts'
 import { findJob, findPayload, getJob } from './find-job.ts'
 import { type CountRequest, countPage } from './group-counts.ts'
+import { findHolds, type HoldsRequest } from './group-holds.ts'
 import { type Approval, authorizeChange, authorizeJob, writeAudit } from './job-access.ts'
 import type { JobAddress } from './job-arguments.ts'
 import {
@@ -33,6 +34,7 @@ interface Requests {
   payload: JobAddress
   events: EventsRequest
   children: Pick<JobAddress, 'id'>
+  holds: HoldsRequest
   priorityOf: Pick<JobAddress, 'id'>
   putAhead: PutAheadRequest
   list: ListRequest
@@ -108,6 +110,7 @@ const queries: { readonly [Name in Verb]: Entry<Requests[Name]> } = {
   payload: read(findPayload),
   events: read(findEvents),
   children: read(findChildren),
+  holds: read(findHolds),
   // A worker asks for the job that it runs, which it may have no right to send.
   priorityOf: { audit: null, run: ({ id }, { store }) => store.queues.priorityOf(String(id)) },
   // It is part of a wait, and a node that may send a job may also set its priority.

@@ -15,10 +15,9 @@ import type { Producer } from '../enqueue/enqueue-calls.ts'
 import { featuresOf } from '../enqueue/new-job.ts'
 import { isRecord, parseRecord } from '../json-checks.ts'
 import { withCause } from '../records/families.ts'
-import { groupLimitOf } from '../records/group-limit.ts'
+import { groupLimitOf, requireGroupLimits } from '../records/group-limit.ts'
 import type { JobFeatures } from '../records/stored-call.ts'
 import { type JobTemplate, scheduleKeyOf } from '../records/stored-schedule.ts'
-import { requireShared } from '../store/require-shared.ts'
 import { type Approval, authorizeJob } from './job-access.ts'
 import type { QueryContext } from './query-context.ts'
 
@@ -70,15 +69,15 @@ export async function refreshJob(
   const deliveriesMax = Math.max(Number(call.deliveriesMax), used + 1)
   const envelope = asciiJson(JSON.stringify({ ...call, deliveriesMax }))
   const { id, position } = job
-  const groupLimit = groupLimitOf(call)
-  if (groupLimit) requireShared(store, 'groupConcurrencyMax')
+  const checking = requireGroupLimits(store, call)
+  if (checking !== null) await checking
   const isChanged = await store.rewrite({
     id,
     position,
     isDead,
     envelope,
     priority: call.priority ?? 0,
-    groupLimit,
+    groupLimit: groupLimitOf(call),
   })
   return isChanged ? { envelope, expiresInMs } : null
 }
@@ -121,6 +120,7 @@ async function refreshSchedule(
       { ...parseRecord(template.envelope), ownOptions: [] },
       current,
     )
+    if (call.groupRate) await shared.queues.requireRates()
     const value = asciiJson(
       JSON.stringify({ ...template, envelope: JSON.stringify(call), expiresInMs }),
     )

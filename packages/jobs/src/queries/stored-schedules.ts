@@ -19,6 +19,7 @@ import {
 import type { Producer } from '../enqueue/enqueue-calls.ts'
 import { jobOfSchedule, jobOfTick } from '../enqueue/job-template.ts'
 import { type JobRow, storeJobs } from '../enqueue/store-jobs.ts'
+import { requireGroupLimits } from '../records/group-limit.ts'
 import type { EncodedStatus } from '../records/job-status.ts'
 import { decodeValue, encodeValue } from '../records/job-values.ts'
 import type { StoredCall } from '../records/stored-call.ts'
@@ -110,6 +111,7 @@ export class StoredSchedules {
       expiresInMs: job.expiresInMs,
     }
     producer.check(job)
+    await requireGroupLimits(context.store, job.call, transaction)
     const value = asciiJson(JSON.stringify(template))
     const timing = parseTiming(given, context.nowMs, call)
     // The id is left out of the log, because it may name a customer.

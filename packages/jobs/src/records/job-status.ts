@@ -2,6 +2,7 @@
 
 import type { DeadLetter, JobState, StoredJob } from '@nodosum/kernel'
 import { type Job, type JobLabels, type KeptState, shownExpiry } from '@nodosum/kernel/internal'
+import type { JobOptions } from '@nodosum/messaging'
 import type { RunHistory } from './run-history.ts'
 import type { JobFeatures } from './stored-call.ts'
 
@@ -47,6 +48,7 @@ export interface ShownEnvelope {
   readonly features?: JobFeatures | undefined
   readonly group?: string | undefined
   readonly groupConcurrencyMax?: number | undefined
+  readonly groupRate?: JobOptions['groupRate']
 }
 
 /** Apart from `jobOf`, because a kept job has them in a record of their own. */

@@ -15,6 +15,8 @@ export interface PostponedRun extends ProgressMarks {
   readonly isRequested?: boolean | undefined
   /** It has done so through `children`. */
   readonly awaitsChildren?: true | undefined
+  /** It has passed `wholeGroup`. */
+  readonly pausesGroup?: true | undefined
   readonly expectedDurationMs?: number | undefined
 }
 

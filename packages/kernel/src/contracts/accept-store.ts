@@ -14,8 +14,8 @@ export const storeMembers: Readonly<Record<string, string>> = {
     watchReplaced beginStep resumeStep finishStep finishedSteps begunSteps steps pauses setPaused setSchedule
     removeSchedule retimeSchedule pauseSchedule resumeSchedule rewriteSchedule schedules claimSchedules fire startRun
     endRun lastRuns recordSubscribers knownSubscribers refreshSubscribers`,
-  'shared.queues': `scannedBytes unclaimingIds renew watchKeys recoverKeys limitRunning maintain adoptCount
-    abandoned checkVacuum`,
+  'shared.queues': `scannedBytes unclaimingIds renew watchKeys recoverKeys recoverGroups requireRates pauseGroup
+    heldGroups limitRunning maintain adoptCount abandoned checkVacuum`,
   'shared.families': 'append wakeParent states outcomes idle',
   transactions: 'bindTransaction firstTime undoMockedRecord',
 }

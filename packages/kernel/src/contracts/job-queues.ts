@@ -18,7 +18,14 @@ export interface Placement {
   /** In a shared store: of the jobs of one application with this key, only the oldest can be claimed. */
   readonly orderingKey?: string | undefined
   /** In a shared store: the job starts only while fewer than `max` jobs of its application with this `key` are running. */
-  readonly groupLimit?: { readonly key: string; readonly max: number } | undefined
+  readonly groupLimit?:
+    | {
+        readonly key: string
+        readonly max: number
+        /** It also waits until fewer than `max` of those with the same `perMs` have started within that time. */
+        readonly rate?: { readonly max: number; readonly perMs: number } | undefined
+      }
+    | undefined
   /** Whether a worker may be running the job. */
   readonly isRunning: boolean
 }

@@ -141,3 +141,19 @@ export interface JobStoreNodes {
   /** Why none of them can be asked. */
   readonly problem: string | null
 }
+
+/** Why the waiting jobs of one application and group do not start. */
+export interface GroupHold {
+  readonly application: string
+  /** Absent if it cannot be decrypted, or the reader may not see it. */
+  readonly group?: string | undefined
+  /** `pause` follows a `postpone` with `wholeGroup`. */
+  readonly waitsFor: 'concurrency' | 'rate' | 'pause'
+  /** When the next job may start. Null if that depends on the running jobs, or is now. */
+  readonly untilMs: number | null
+  /** The limits of the group's first waiting job. */
+  readonly groupConcurrencyMax?: number | undefined
+  readonly groupRate?: { readonly max: number; readonly perMs: number } | undefined
+  /** The node that has read it from its store. */
+  readonly node: string
+}

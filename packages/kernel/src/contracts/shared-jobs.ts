@@ -88,6 +88,30 @@ export interface SharedQueues {
   watchKeys(onReady: (job: QueueName & { readonly priority: number }) => void): void
   /** Makes the first job of each ordering key or group ready if its wake-up was lost. */
   recoverKeys(nowMs: number): Promise<void>
+  /** Wakes the groups that have room, and takes over the waits for a rate. Call it when a process of the store has gone. */
+  recoverGroups(): Promise<void>
+  /** Returns null if claims obey the `rate` of a group's limit. Otherwise it looks again, and rejects unless they do by now. */
+  requireRates(transaction?: DatabaseClient): Promise<void> | null
+  /** Uses up a group's rate for the period `perMs` until `forMs` have passed. */
+  pauseGroup(
+    group: { readonly application: string; readonly key: string; readonly perMs: number },
+    nowMs: number,
+    forMs: number,
+  ): Promise<void>
+  /** Finds up to `limit` groups that have jobs which their limit holds back. */
+  heldGroups(
+    filter: { readonly application?: string | undefined; readonly key?: string | undefined },
+    nowMs: number,
+    limit: number,
+  ): Promise<
+    readonly {
+      /** The message id of the first such job. */
+      readonly id: string
+      /** When its rate next lets it start. Null if that is not what it waits for. */
+      readonly untilMs: number | null
+      readonly isPaused: boolean
+    }[]
+  >
   /** Makes claims leave at most `max` jobs of an application running, counting those of all processes. */
   limitRunning(application: string, max: number): void
   /** Starts the background work that is due. It is called after each poll. */

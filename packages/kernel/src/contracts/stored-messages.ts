@@ -71,6 +71,8 @@ export interface StoredMessage extends MessageToStore {
   readonly turn?: number | undefined
   /** In a claim: the key of its `Placement.groupLimit`. */
   readonly groupKey?: string | undefined
+  /** In a claim: set if that limit has a `rate`. */
+  readonly hasGroupRate?: true | undefined
   /** Whether `JobQueues.markWoken` has marked it. A local store tells that in `claimForHandoff`, and when `jobs` finds an `id`. */
   readonly isWoken?: boolean | undefined
 }

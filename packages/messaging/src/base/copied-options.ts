@@ -1,8 +1,9 @@
+import type { JobOptions } from './job-options.ts'
 import { isRule, type Target, type TargetRule } from './target.ts'
 
 type Mutable<Type> = { -readonly [Name in keyof Type]: Type[Name] }
 
-interface CallerOptions {
+interface CallerOptions extends JobOptions {
   readonly to?: Target | undefined
   readonly headers?: Readonly<Record<string, string>> | undefined
 }
@@ -14,6 +15,7 @@ export function copiedOptions<Options extends CallerOptions | undefined>(
   if (options === undefined) return options
   const copy: Mutable<CallerOptions> = copyOf(options)
   if (copy.headers !== undefined) copy.headers = copyOf(copy.headers)
+  if (copy.groupRate) copy.groupRate = copyOf(copy.groupRate)
   if (copy.to !== undefined) copy.to = copiedTarget(copy.to)
   return copy as Options
 }

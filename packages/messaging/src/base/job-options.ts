@@ -31,6 +31,11 @@ export interface JobOptions {
    */
   readonly groupConcurrencyMax?: number | undefined
   /**
+   * At most `max` of an application's jobs with the same `group` start within any period of `perMs`, which may be up to a
+   * day. It does not limit a job without a group. Requires PostgreSQL. Default: no limit.
+   */
+  readonly groupRate?: { readonly max: number; readonly perMs: number } | undefined
+  /**
    * Deletes the job's dead letter after this time, 0 to a year; with 0, none is stored. It never extends the node's
    * `deadLettersKeptMs`, and never goes below the method's `keepMs`. Default: the node's, or else no limit.
    */
@@ -68,6 +73,17 @@ const upToAYear = millisecondsFrom(1)
 /** The options of a method or schedule that only its workers read, so they are not stored with its jobs. */
 export const handlerOptions: CallOptions = new Map([['expectedDurationMs', upToAYear]])
 
+export const rateMax = 100_000
+
+const rateOption: CallOption = {
+  takes: `{ max, perMs }, with 1 to ${rateMax} jobs per 1 ms to a day`,
+  accepts: (value) => {
+    const { max, perMs, ...others } = (value ?? {}) as Record<string, unknown>
+    const hasOthers = Object.keys(others).length > 0
+    return !hasOthers && integer(1, rateMax).accepts(max) && callDuration(1).accepts(perMs)
+  },
+}
+
 export const jobOptions: CallOptions = new Map([
   ['expiresInMs', upToAYear],
   ['deliveriesMax', integer(1, 100)],
@@ -77,6 +93,7 @@ export const jobOptions: CallOptions = new Map([
   ['handlerTimeoutMs', callDuration(1)],
   ['priority', integer(-1_000, 1_000)],
   ['groupConcurrencyMax', integer(1, 1_000)],
+  ['groupRate', rateOption],
   ['deadLettersKeptMs', millisecondsFrom(0)],
 ])
 
@@ -98,22 +115,10 @@ export const transactionOptions: CallOptions = new Map([
   ],
 ])
 
-export const rateMax = 100_000
-
 export const workerOptions: CallOptions = new Map([
   ['handlerConcurrencyMax', integer(1, 65_536)],
   ['clusterConcurrencyMax', integer(1, 1_000_000)],
-  [
-    'clusterRate',
-    {
-      takes: `{ max, perMs }, with 1 to ${rateMax} jobs per 1 ms to a day`,
-      accepts: (value) => {
-        const { max, perMs, ...others } = (value ?? {}) as Record<string, unknown>
-        const hasOthers = Object.keys(others).length > 0
-        return !hasOthers && integer(1, rateMax).accepts(max) && callDuration(1).accepts(perMs)
-      },
-    },
-  ],
+  ['clusterRate', rateOption],
 ])
 
 const idBytesMax = 200
@@ -140,7 +145,7 @@ const equivalents: ReadonlyMap<string, string> = new Map([
   ['concurrency', 'implement(handlers, { handlerConcurrencyMax })'],
   ['maxStalledCount', 'job({ crashesMax })'],
   ['lockDuration', 'postgresStore(client, { jobLeaseMs })'],
-  ['limiter', 'implement(handlers, { clusterRate: { max, perMs } })'],
+  ['limiter', 'implement(handlers, { clusterRate: { max, perMs } }), or job({ groupRate })'],
 ])
 
 /** Like `checkCallOptions`, but names the equivalent of a BullMQ option. @throws `CONFIG_INVALID` */

@@ -1,5 +1,6 @@
 import { parseEventName } from '@nodosum/kernel/internal'
 import { type CallOptions, checkCallOptions, described } from '@nodosum/kernel/options/internal'
+import { copiedOptions } from '../base/copied-options.ts'
 import { invalid } from '../base/failure.ts'
 import {
   checkBackoff,
@@ -136,7 +137,7 @@ export function message<Payload extends Schema>(
     payload,
     guarantee,
     ...(expectedDurationMs && { expectedDurationMs }),
-    ...(option && { job: Object.freeze(job) }),
+    ...(option && { job: Object.freeze(copiedOptions(job)) }),
   })
 }
 

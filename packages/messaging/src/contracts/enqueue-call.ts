@@ -17,7 +17,7 @@ export interface EnqueueOptions
   readonly id?: string | undefined
   /** With `id`: replaces a job that is not running, and runs after one that is. Default: the first job is kept. */
   readonly replace?: boolean | undefined
-  /** A name of up to 200 bytes, such as a tenant, by which `node.jobs` filters. Only with `groupConcurrencyMax` does it affect when jobs run. */
+  /** A name of up to 200 bytes, such as a tenant, by which `node.jobs` filters. Only with `groupConcurrencyMax` or `groupRate` does it affect when jobs run. */
   readonly group?: string | undefined
   /** Maximum number of attempts, 1 to 100. */
   readonly attempts?: number | undefined
@@ -34,7 +34,7 @@ export interface EnqueueManyOptions<Payload = unknown>
     | undefined
 }
 
-/** Options of `node.emit`. They apply to the job of every subscriber. */
+/** Options of `node.emit`. They apply to the job of every subscriber, unless that has `groupBy` or `orderingKeyBy`. */
 export interface EmitOptions
   extends Pick<
     EnqueueOptions,

@@ -21,8 +21,14 @@ export interface JobContext<Progress = unknown> extends MessageContext {
   readonly draining: AbortSignal
   /** Reports progress to all who await the job. @throws `PAYLOAD_INVALID`, `MESSAGE_TOO_LARGE` */
   progress(this: void, progress: Progress): void
-  /** Ends this run by throwing, and runs the job again after the delay, without using an attempt. */
-  readonly postpone: (delayMs: number) => never
+  /**
+   * Ends this run by throwing, and runs the job again after the delay, without using an attempt. With `wholeGroup`, a job
+   * that has a `groupRate` keeps its place, and no job that shares its rate starts meanwhile.
+   */
+  readonly postpone: (
+    delayMs: number,
+    options?: { readonly wholeGroup?: boolean | undefined },
+  ) => never
   /**
    * Calls `run` and stores its result, or returns the result that an earlier attempt has stored under this name.
    * With `transaction`, the step's writes take effect exactly once. During a drain, the job moves to another node

@@ -4,6 +4,7 @@ import {
   callFlag,
   described,
 } from '@nodosum/kernel/options/internal'
+import { copiedOptions } from '../base/copied-options.ts'
 import { invalid } from '../base/failure.ts'
 import {
   checkBackoff,
@@ -13,7 +14,7 @@ import {
   jobOptions,
   millisecondsFrom,
 } from '../base/job-options.ts'
-import type { Schema } from '../base/standard-schema.ts'
+import type { OutputOf, Schema } from '../base/standard-schema.ts'
 import {
   checkProperties,
   type EventDefinition,
@@ -33,6 +34,20 @@ export interface JobDefinition<
   readonly keepPayload?: true
   /** The event to which the job subscribes. */
   readonly on?: EventDefinition<Payload>
+  /** The fields of the payload from which a job takes its group and its ordering key. */
+  readonly groupBy?: string | null
+  readonly orderingKeyBy?: string | null
+}
+
+/** The fields of a payload that hold a string or a number. */
+type KeyField<Value> = {
+  [Name in keyof Value]-?: NonNullable<Value[Name]> extends string | number ? Name : never
+}[Value extends readonly unknown[] | string ? never : keyof Value] &
+  string
+
+const keyField: CallOption = {
+  takes: "the name of a field of the payload, such as 'tenant', or null",
+  accepts: (value) => value === null || (typeof value === 'string' && value !== ''),
 }
 
 const dayMs = 86_400_000
@@ -43,6 +58,8 @@ const definitionOptions: CallOptions = new Map([
   ['attempts', attemptsOption],
   ['keepMs', millisecondsFrom(0)],
   ['keepPayload', callFlag],
+  ['groupBy', keyField],
+  ['orderingKeyBy', keyField],
   ...jobOptions,
   ...handlerOptions,
 ])
@@ -81,6 +98,10 @@ export function job<
     readonly keepPayload?: boolean | undefined
     /** How long a job may run without progress before it is reported as stuck, 1 ms to a year. It aborts nothing. */
     readonly expectedDurationMs?: number | undefined
+    /** The field of the payload that is each job's `group`, or null for none. It overrides the option of `emit`, but not that of `enqueue`. */
+    readonly groupBy?: KeyField<NoInfer<OutputOf<Payload>>> | null | undefined
+    /** Like `groupBy`, for the `orderingKey`. With null, a subscriber ignores the emitter's key. */
+    readonly orderingKeyBy?: KeyField<NoInfer<OutputOf<Payload>>> | null | undefined
   } & JobOptions,
 ): JobDefinition<Payload, NoInfer<Result>, NoInfer<Progress>> {
   const call = 'job({ payload, result, progress, attempts })'
@@ -94,6 +115,8 @@ export function job<
     keepMs = kept.length > 0 ? dayMs : 0,
     keepPayload,
     expectedDurationMs,
+    groupBy,
+    orderingKeyBy,
     ...options
   } = withAttempts(call, given)
   checkBackoff(call, options)
@@ -102,9 +125,11 @@ export function job<
   const message = {
     kind: 'message',
     guarantee: 'at-least-once',
-    job: Object.freeze(options),
+    job: Object.freeze(copiedOptions(options)),
     ...(keepPayload && { keepPayload }),
     ...(on && { on }),
+    ...(groupBy !== undefined && { groupBy }),
+    ...(orderingKeyBy !== undefined && { orderingKeyBy }),
     ...(expectedDurationMs && { expectedDurationMs }),
   } as const
   return Object.freeze({ ...message, payload, result, progress, keepMs })

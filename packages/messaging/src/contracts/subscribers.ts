@@ -17,7 +17,10 @@ export function isContract(value: unknown): value is SubscribingContract {
 
 /** What a client needs to build the job of a subscriber whose contract it lacks. */
 interface RecordedJob
-  extends Pick<JobMethod, 'application' | 'name' | 'job' | 'keepMs' | 'keepPayload'> {
+  extends Pick<
+    JobMethod,
+    'application' | 'name' | 'job' | 'keepMs' | 'keepPayload' | 'groupBy' | 'orderingKeyBy'
+  > {
   readonly event: string
   readonly hasResult: boolean
 }
@@ -58,9 +61,20 @@ export class Subscribers {
   /** Returns this list for `addedTo` in other processes. The text does not depend on the order of the contracts. */
   format(): string {
     const jobs = [...this.#jobs].flatMap(([event, methods]) =>
-      methods.map(({ application, name, job, keepMs, keepPayload, result }): RecordedJob => {
-        const hasResult = result !== undefined
-        return { event, application, name, job, keepMs, keepPayload, hasResult }
+      methods.map((method): RecordedJob => {
+        const { application, name, job, keepMs, keepPayload, groupBy, orderingKeyBy } = method
+        const hasResult = method.result !== undefined
+        return {
+          event,
+          application,
+          name,
+          job,
+          keepMs,
+          keepPayload,
+          hasResult,
+          groupBy,
+          orderingKeyBy,
+        }
       }),
     )
     jobs.sort((one, other) => (keyOf(one) < keyOf(other) ? -1 : 1))

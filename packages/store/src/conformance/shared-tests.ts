@@ -83,6 +83,30 @@ export const sharedTests: readonly StoreConformanceTest[] = [
   ),
 
   sharedTest(
+    'limits the starts of a group, pauses it, and says why it waits',
+    async (store, { queues }) => {
+      await queues.requireRates()
+      const perMs = 3_600_000
+      const limitOf = (key: string) => ({ key, max: 10, rate: { max: 2, perMs } })
+      for (const id of ['a', 'b', 'c']) await store.append(job(id, { groupLimit: limitOf('acme') }))
+      await store.append(job('d', { groupLimit: limitOf('paused') }))
+      await queues.pauseGroup({ application: 'shop', key: 'paused', perMs }, 100, 60_000)
+      expectEqual('the starts', await claimIds(store), 'a:1,b:1')
+      await queues.recoverGroups()
+      expectEqual('further starts', await claimIds(store), '')
+      const held = async (key?: string) =>
+        (await queues.heldGroups({ key }, 100, 10))
+          .map(({ id, untilMs, isPaused }) => [id, Math.round(Number(untilMs) / 60_000), isPaused])
+          .sort((one, other) => String(one).localeCompare(String(other)))
+      expectEqual('all groups', await held(), [
+        ['c', 60, false],
+        ['d', 1, true],
+      ])
+      expectEqual('one group', await held('acme'), [['c', 60, false]])
+    },
+  ),
+
+  sharedTest(
     'has one id, and nothing to report when it is new',
     async (store, shared, { open }) => {
       const { id, leaseMs, queues } = shared

@@ -11,6 +11,7 @@ import type {
 import { jobStateOf } from '../job-state.ts'
 import { listScope } from '../record-rows.ts'
 import { wokenTurn } from '../woken-turn.ts'
+import type { MemoryRates } from './memory-rates.ts'
 
 export interface Row extends StoredMessage {
   readonly death: Pick<DeadLetter, 'diedMs' | 'reason'> | null
@@ -38,10 +39,14 @@ export function placed(
 }
 
 /** Blocks and wakes the jobs of limited groups. Returns the rows that can be claimed, in the order of claiming. */
-export function readyRows(rows: Map<number, Row>, drawTurn: () => number): Row[] {
+export function readyRows(
+  rows: Map<number, Row>,
+  drawTurn: () => number,
+  roomOf: (row: Row) => number,
+): Row[] {
   const due = dueRows(rows)
   if (!due.some(({ queue }) => queue.groupLimit)) return due
-  const allowed = new Set(withinGroupLimits(due, rows))
+  const allowed = new Set(withinGroupLimits(due, rows, roomOf))
   const unblocked = inQueueOrder([...allowed].filter(({ groupTurn }) => groupTurn !== 'blocked'))
   const woken: Row[] = []
   for (const row of due) {
@@ -79,7 +84,12 @@ function queuePlaceOf(row: Row): number {
   return Math.max(placeOf(row), typeof row.groupTurn === 'number' ? row.groupTurn : 0)
 }
 
-function withinGroupLimits(ready: readonly Row[], rows: ReadonlyMap<number, Row>): Row[] {
+/** @param roomOf how many starts a row's rate has left */
+function withinGroupLimits(
+  ready: readonly Row[],
+  rows: ReadonlyMap<number, Row>,
+  roomOf: (row: Row) => number,
+): Row[] {
   const groupOf = ({ application, queue }: Row): string => `${application} ${queue.groupLimit?.key}`
   const running = Map.groupBy(
     [...rows.values()].filter(({ death, queue }) => death === null && queue.isRunning),
@@ -93,12 +103,12 @@ function withinGroupLimits(ready: readonly Row[], rows: ReadonlyMap<number, Row>
     const name = `${groupOf(row)} ${route}`
     const rank = (ahead.get(name) ?? 0) + 1
     ahead.set(name, rank)
-    return rank + (running.get(groupOf(row))?.length ?? 0) <= groupLimit.max
+    return rank <= Math.min(groupLimit.max - (running.get(groupOf(row))?.length ?? 0), roomOf(row))
   })
 }
 
 /** Returns the rows that wait for nothing but their group's limit or a worker. */
-function dueRows(rows: ReadonlyMap<number, Row>): Row[] {
+export function dueRows(rows: ReadonlyMap<number, Row>): Row[] {
   const keyOf = ({ application, queue }: Row): string => `${application} ${queue.orderingKey}`
   const pending = [...rows.values()].filter(({ death }) => death === null)
   const busyKeys = new Set(pending.filter(({ queue }) => queue.isRunning).map(keyOf))
@@ -149,6 +159,7 @@ export function memoryQueues(
   check: () => void,
   drawTurn: () => number,
   records: () => Iterable<JobRecord>,
+  rates: MemoryRates,
 ): JobQueues {
   const pending = (): Row[] => {
     check()
@@ -175,10 +186,16 @@ export function memoryQueues(
           queue: { ...row.queue, route },
         })
       }
-      const claimable = new Set(readyRows(rows, drawTurn))
-      for (const row of pending())
-        if (row.queue.groupLimit && row.dueMs === 0 && !claimable.has(row))
-          rows.set(row.position, { ...row, blockedMs: nowMs })
+      const claimable = new Set(readyRows(rows, drawTurn, (row) => rates.roomOf(row, nowMs)))
+      for (const row of pending()) {
+        const { groupLimit } = row.queue
+        if (!groupLimit || row.dueMs !== 0 || claimable.has(row)) continue
+        rows.set(row.position, { ...row, blockedMs: nowMs })
+        if (!groupLimit.rate) continue
+        // A rate with room is about to be used up by the jobs ahead.
+        const untilMs = rates.waitOf(row, nowMs)?.untilMs ?? nowMs + groupLimit.rate.perMs
+        nextDueMs = Math.min(nextDueMs ?? untilMs, untilMs)
+      }
       const queues = Map.groupBy(claimable, (row) => `${row.application} ${row.queue.route}`)
       const ready = [...queues.values()].map((all) => {
         const { application, queue } = all[0] as Row

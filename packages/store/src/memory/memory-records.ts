@@ -16,7 +16,8 @@ import type {
 import { familyKeyIn } from '@nodosum/kernel/internal'
 import { inScope, listScope, withAttached } from '../record-rows.ts'
 import { memoryFamilies } from './memory-families.ts'
-import { deadLetterOf, jobOf, type Row, rescheduled } from './memory-queues.ts'
+import { deadLetterOf, dueRows, jobOf, type Row, rescheduled } from './memory-queues.ts'
+import type { MemoryRates } from './memory-rates.ts'
 
 export interface MemoryTables {
   readonly messages: Map<number, Row>
@@ -27,6 +28,7 @@ export interface MemoryTables {
   readonly schedules: Map<string, ScheduleRow & { readonly dueMs: number }>
   /** The last run of each schedule, by its key. */
   readonly runs: Map<string, { readonly start: StoredRun; end?: Omit<RunEnd, 'key'> }>
+  readonly rates: MemoryRates
 }
 
 function put(records: MemoryTables['records'], record: JobRecord): void {
@@ -347,6 +349,35 @@ export class MemorySharedQueues implements SharedQueues {
   adoptCount(): void {}
 
   async recoverKeys(): Promise<void> {}
+
+  async recoverGroups(): Promise<void> {}
+
+  requireRates(): null {
+    return null
+  }
+
+  async pauseGroup(
+    ...[group, nowMs, forMs]: Parameters<SharedQueues['pauseGroup']>
+  ): Promise<void> {
+    this.#tables().rates.pause(group.application, group.key, group.perMs, nowMs + forMs)
+  }
+
+  async heldGroups(
+    ...[filter, nowMs, limit]: Parameters<SharedQueues['heldGroups']>
+  ): ReturnType<SharedQueues['heldGroups']> {
+    const { messages, rates } = this.#tables()
+    const held = dueRows(messages).filter(
+      ({ application, queue: { groupLimit }, groupTurn }) =>
+        groupTurn === 'blocked' &&
+        application === (filter.application ?? application) &&
+        groupLimit?.key === (filter.key ?? groupLimit?.key),
+    )
+    const groups = Map.groupBy(held, (row) => `${row.application} ${row.queue.groupLimit?.key}`)
+    return [...groups.values()].slice(0, limit).map((rows) => {
+      const first = rows[0] as Row
+      return { id: first.id, untilMs: null, isPaused: false, ...rates.waitOf(first, nowMs) }
+    })
+  }
 
   async abandoned(): Promise<never[]> {
     return []

@@ -12,6 +12,7 @@ import {
 import { maxDateMs } from '../job-state.ts'
 import { delayOf, noHandoffError, unrouted } from '../message-rows.ts'
 import { deadLetterOf, jobOf, memoryQueues, placed, type Row, readyRows } from './memory-queues.ts'
+import { MemoryRates } from './memory-rates.ts'
 import {
   MemorySharedQueues,
   type MemoryTables,
@@ -59,6 +60,7 @@ function memoryDatabase(
     facts: new Map(),
     schedules: new Map(),
     runs: new Map(),
+    rates: new MemoryRates(),
   }
   const keys = new Map<string, { readonly fingerprint: string; readonly handledMs: number }>()
   const handled = new Set<string>()
@@ -109,7 +111,13 @@ function memoryDatabase(
       return all
     }
     const drawTurn = (): number => ++last
-    const queues = memoryQueues(messages, check, drawTurn, () => tables().records.values())
+    const queues = memoryQueues(
+      messages,
+      check,
+      drawTurn,
+      () => tables().records.values(),
+      all.rates,
+    )
     const sharedQueues = new MemorySharedQueues(tables)
     const transactions: StoreTransactions = {
       bindTransaction: (client, call) => call(client),
@@ -200,19 +208,23 @@ function memoryDatabase(
         all.map((one) => ({ ...one, payload: one.payload.slice() })).map((one) => append(one)),
       due: async ({ queue, isAttempt = true, priorityMin = -Infinity, worker, ...terms }) => {
         check()
-        const ready = readyRows(messages, drawTurn).filter(
+        const roomOf = (row: Row): number => all.rates.roomOf(row, terms.nowMs)
+        const ready = readyRows(messages, drawTurn, roomOf).filter(
           (row) =>
             row.application === queue.application &&
             row.queue.route === queue.route &&
             row.queue.priority >= priorityMin,
         )
         if (!isAttempt) return claim(ready, terms, () => ({}))
-        return claim(ready.slice(0, sharedQueues.roomOf(queue.application)), terms, (row) => ({
-          attempts: row.attempts + 1,
-          isWoken: undefined,
-          queue: { ...row.queue, isRunning: true },
-          ...(isShared && { attempt: { worker, startedMs: terms.nowMs } }),
-        }))
+        return claim(ready.slice(0, sharedQueues.roomOf(queue.application)), terms, (row) => {
+          all.rates.started(row, terms.nowMs)
+          return {
+            attempts: row.attempts + 1,
+            isWoken: undefined,
+            queue: { ...row.queue, isRunning: true },
+            ...(isShared && { attempt: { worker, startedMs: terms.nowMs } }),
+          }
+        })
       },
       claimForHandoff: async (terms) => {
         if (isShared) throw noHandoffError()
@@ -317,7 +329,8 @@ function claimedOf(row: Row): StoredMessage {
     blockedMs: _blockedMs,
     ...message
   } = row
-  return groupLimit === undefined ? message : { ...message, groupKey: groupLimit.key }
+  if (groupLimit === undefined) return message
+  return { ...message, groupKey: groupLimit.key, ...(groupLimit.rate && { hasGroupRate: true }) }
 }
 
 function isStale(row: Row | undefined, { kind, claim }: Settlement): boolean {

@@ -45,7 +45,7 @@ export function insertClaimedSql(settings: SqlSettings): string {
  *
  * A job behind another of its ordering key never counts as running, so that it can always be replaced or cancelled.
  */
-export function claimSql(schema: string): string {
+export function claimSql({ schema, hasRates }: SqlSettings): string {
   const messages = `${schema}.messages`
   // The subqueries hide the limit, so that the server keeps one plan.
   return `WITH oldest AS (${firstJobs(schema, '$8', 'LIMIT (SELECT $4::bigint)', 'FOR UPDATE SKIP LOCKED')}),
@@ -61,7 +61,8 @@ export function claimSql(schema: string): string {
         FROM (SELECT *, sum(bytes) OVER (ROWS UNBOUNDED PRECEDING) AS total FROM oldest) AS sums
         WHERE total = bytes OR total <= $5))
       RETURNING position, id, envelope, payload, accepted_ms, expires_ms, attempts, failures, run_at_ms, ordering_key, priority,
-        CASE WHEN parked THEN 'parked' WHEN claimed LIKE '% (failed)' THEN 'failed' END AS mark, turn, group_key),
+        CASE WHEN parked THEN 'parked' WHEN claimed LIKE '% (failed)' THEN 'failed' END AS mark, turn, group_key
+        ${hasRates ? ', group_rate[2] AS rate_ms' : ''}),
     gone AS (${deleteAcked(schema, '$9', '$10')} AND due_ms <> 0 AND ordering_key IS NULL RETURNING position)
     SELECT * FROM taken
       FULL JOIN (SELECT string_agg(position::text, ',') AS acked FROM gone HAVING count(*) > 0) AS acks ON false`

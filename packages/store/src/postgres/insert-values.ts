@@ -4,6 +4,7 @@ import type { MessageToStore } from '@nodosum/kernel'
 import { asciiJson } from '@nodosum/kernel/internal'
 import { runAtOf } from '../message-rows.ts'
 import { fastCompression, keyColumn, type SqlSettings } from './postgres-sql.ts'
+import { rateValueOf } from './rate-column.ts'
 
 /** Returns the payloads and the rows for `insertRows`. @param terms further values for each row, from index 15 */
 export function insertValues(
@@ -32,6 +33,7 @@ export function insertValues(
       runAtOf(message),
       orderingKey === undefined ? null : keyColumn(orderingKey),
       ...(terms[index] ?? []),
+      rateValueOf(placement?.groupLimit),
       placement?.groupLimit?.key,
       placement?.groupLimit?.max,
     ]

@@ -211,6 +211,9 @@ export function moveRecordsSql(schema: string): string {
       SELECT 'event ' || $2::text || substr(id, length('event ' || $1::text) + 1), name, value, expires_ms
         FROM ${schema}.job_records WHERE starts_with(id, 'event ' || $1::text || ' ')
       UNION ALL
+      SELECT 'rate ' || $2::text || substr(id, length('rate ' || $1::text) + 1), name, value, expires_ms
+        FROM ${schema}.job_records WHERE starts_with(id, 'rate ' || $1::text || ' ')
+      UNION ALL
       SELECT 'paused ' || $2::text, name, value, expires_ms FROM ${schema}.job_records WHERE id = 'paused ' || $1::text
       ON CONFLICT DO NOTHING)
     SELECT count(*) AS count FROM gone`

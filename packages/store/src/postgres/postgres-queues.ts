@@ -45,6 +45,7 @@ import {
 } from './postgres-sql.ts'
 import type { PostgresVacuum } from './postgres-vacuum.ts'
 import { QueueCursor } from './queue-cursor.ts'
+import { type RateColumn, rateValueOf } from './rate-column.ts'
 import { RunningLimit } from './running-limit.ts'
 import type { SchemaWatch } from './schema-watch.ts'
 import { SkippedJobs } from './skipped-jobs.ts'
@@ -70,6 +71,7 @@ export interface Retry {
 interface PostgresQueuesDependencies extends SqlSettings {
   readonly connection: PostgresConnection
   readonly cluster: string
+  readonly rates: RateColumn
   readonly acks: PostgresAcks
   readonly vacuum: PostgresVacuum
   readonly watch: SchemaWatch
@@ -113,14 +115,14 @@ export class PostgresQueues implements JobQueues, SharedQueues {
 
   constructor(store: PostgresQueuesDependencies) {
     this.#store = store
-    this.#sql = {
-      ...queueSql(store),
-      claim: claimSql(store.schema),
-      insertClaimed: insertClaimedSql(store),
-      insertAlike: insertAlikeSql(store),
-    }
+    this.#sql = store.rates.statements((settings) => ({
+      ...queueSql(settings),
+      claim: claimSql(settings),
+      insertClaimed: insertClaimedSql(settings),
+      insertAlike: insertAlikeSql(settings),
+    }))
     this.keys = new OrderingKeys(store.schema, this)
-    this.groups = new GroupLimits(store.schema, this)
+    this.groups = new GroupLimits(store.rates, this)
     this.#cursor = new QueueCursor(store.schema, async (text, values) => {
       const rows = await this.run(text, values, { isPrepared: true })
       store.connection.planGeneration = rows[0]?.plans as string
@@ -301,8 +303,11 @@ export class PostgresQueues implements JobQueues, SharedQueues {
       limit -= jobs.length
       for (const { payload } of jobs) bytesMax -= payload.length
       if (parked === 0 || (claimed.length > 0 && (parked < limit || bytesMax <= 0))) break
+      // A job whose start has been counted toward a rate must not wait for a further round.
+      if (round < claimRoundsMax - 1 && !jobs.some((job) => job.hasGroupRate)) continue
       // The caller takes a short claim for an empty queue, and other groups would wait for the next poll.
-      if (round === claimRoundsMax - 1 && lastBlocked) this.onReady?.(lastBlocked)
+      if (lastBlocked) this.onReady?.(lastBlocked)
+      break
     }
     return claimed
   }
@@ -391,6 +396,7 @@ export class PostgresQueues implements JobQueues, SharedQueues {
         settlement.wokenMs,
         groupLimit?.key,
         groupLimit?.max,
+        rateValueOf(groupLimit),
       ]
       return [...match, Math.round(dueMs), attempts, asciiJson(JSON.stringify(failures)), ...placed]
     })
@@ -422,6 +428,24 @@ export class PostgresQueues implements JobQueues, SharedQueues {
   async recoverKeys(nowMs: number): Promise<void> {
     await this.keys.recover(nowMs)
     await this.groups.recover()
+  }
+
+  recoverGroups(): Promise<void> {
+    return this.groups.recoverNow()
+  }
+
+  requireRates(transaction?: DatabaseClient): Promise<void> | null {
+    return this.#store.rates.require(transaction)
+  }
+
+  pauseGroup(...[group, _nowMs, forMs]: Parameters<SharedQueues['pauseGroup']>): Promise<void> {
+    return this.groups.pause(group, forMs)
+  }
+
+  heldGroups(
+    ...query: Parameters<SharedQueues['heldGroups']>
+  ): ReturnType<SharedQueues['heldGroups']> {
+    return this.groups.held(...query)
   }
 
   maintain(): void {

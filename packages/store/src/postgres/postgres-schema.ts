@@ -312,6 +312,11 @@ const groupColumns = `  -- A hash of the job's group, its groupConcurrencyMax, i
   ALTER TABLE nodosum.messages ADD IF NOT EXISTS group_key text COLLATE "C",
     ADD IF NOT EXISTS group_max int, ADD IF NOT EXISTS group_place bigint, ADD IF NOT EXISTS blocked_until_ms bigint;`
 
+const rateColumn = `  -- The max and perMs of the job's groupRate. A third element says that its start has been counted.
+  ALTER TABLE nodosum.messages ADD IF NOT EXISTS group_rate int[];`
+
+export const hasRateColumnSql: string = hasColumnSql('messages', 'group_rate')
+
 const clustersTable = `  -- The clusters whose servers have used these tables, and whether they have payloadKeys.
   -- A role that may only insert jobs must see them too.
   IF to_regclass('nodosum.known_clusters') IS NULL THEN
@@ -399,6 +404,7 @@ export const migrations: readonly Migration[] = [
   recordedMigration(13, 'facts', {
     creates: [hasColumnSql('known_clusters', 'facts'), factsColumn],
   }),
+  recordedMigration(14, 'rates', { creates: [hasRateColumnSql, rateColumn] }),
 ]
 
 export function fileOf({ number, name }: Migration): string {

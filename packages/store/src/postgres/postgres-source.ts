@@ -26,6 +26,7 @@ import {
 } from './postgres-migrations.ts'
 import { PostgresRegistry } from './postgres-registry.ts'
 import { PostgresStore } from './postgres-store.ts'
+import { rateColumnSql } from './rate-column.ts'
 import { SchemaWatch } from './schema-watch.ts'
 import { checkClient, withOptionalRows } from './sql-client.ts'
 import { StoreDatabase } from './store-database.ts'
@@ -169,7 +170,7 @@ export function postgresStore(
       // In a caller's transaction, the check would keep its lock, and conflict with other serializable enqueues.
       if (transaction === undefined) await watch.check().catch(() => undefined)
       const store = new PostgresStore(connection, {
-        ...(await readServer(reader)),
+        ...(await readServer(reader, schema)),
         record,
         clusterSql: record.clusterSql,
         schema,
@@ -345,8 +346,11 @@ async function prepareClient(connection: PostgresConnection, logger?: Logger): P
 
 async function readServer(
   connection: PostgresConnection,
-): Promise<{ isUtf8: boolean; hasLz4: boolean }> {
+  schema: string,
+): Promise<Record<'isUtf8' | 'hasLz4' | 'hasRates', boolean>> {
   const [row] = await connection.run(`SELECT current_setting('server_encoding') AS encoding,
-    (SELECT name FROM pg_settings WHERE name = 'default_toast_compression' AND 'lz4' = ANY (enumvals)) AS compression`)
-  return { isUtf8: row?.encoding === 'UTF8', hasLz4: row?.compression != null }
+    (SELECT name FROM pg_settings WHERE name = 'default_toast_compression' AND 'lz4' = ANY (enumvals)) AS compression,
+    ${rateColumnSql(schema)}`)
+  const [hasLz4, hasRates] = [row?.compression != null, row?.rates != null]
+  return { isUtf8: row?.encoding === 'UTF8', hasLz4, hasRates }
 }

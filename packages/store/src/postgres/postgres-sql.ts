@@ -246,6 +246,8 @@ export interface SqlSettings {
   readonly schema: string
   /** Whether the server can compress values with LZ4. */
   readonly hasLz4: boolean
+  /** Whether the jobs have the column of `RateColumn`. */
+  readonly hasRates: boolean
   /** `$1` in a statement that stores a payload. See `ClusterRecord.clusterSql`. */
   readonly clusterSql: string
 }
@@ -261,15 +263,17 @@ export function fastCompression({ hasLz4 }: SqlSettings): string {
 }
 
 /** Inserts the jobs of `insertValues`. A FROM clause must follow that yields each row as `r`. */
-export function insertRows({ schema, clusterSql }: SqlSettings, position?: string): string {
+export function insertRows(settings: SqlSettings, position?: string): string {
+  const { schema, clusterSql, hasRates } = settings
+  const [rate, rateValue] = hasRates ? [', group_rate', ', (r->>-3)::int[]'] : ['', '']
   const [column, value] = position
     ? [', position) OVERRIDING SYSTEM VALUE', `, ${position}`]
     : [')', '']
   return `INSERT INTO ${schema}.messages (cluster, ${columns}, due_ms, attempts, failures, route, priority, running,
-      run_at_ms, ordering_key, group_key, group_max${column}
+      run_at_ms, ordering_key, group_key, group_max${rate}${column}
     SELECT ${clusterSql}, r->>0, r->>1, r->>2, substring($2::bytea FROM (r->3)::int FOR (r->4)::int),
       (r->5)::bigint, (r->6)::bigint, (r->7)::bigint, (r->8)::int, r->>9, r->>10, (r->11)::int,
-      (r->12)::boolean, (r->>13)::bigint, r->>14, r->>-2, (r->>-1)::int${value}`
+      (r->12)::boolean, (r->>13)::bigint, r->>14, r->>-2, (r->>-1)::int${rateValue}${value}`
 }
 
 export function jobColumns(nowMs: string): string {
@@ -325,7 +329,7 @@ const wantedKeptMs = 60_000
 
 /** In each statement, `$1` is the cluster. A batch is a JSON array of rows, which every client can bind. */
 export function queueSql(settings: SqlSettings): QueueSql {
-  const { schema } = settings
+  const { schema, hasRates } = settings
   const messages = `${schema}.messages`
   const own = "cluster IN ($1, '')"
   const heldAttempts = '((SELECT $3::text::jsonb) ->> id)::int'
@@ -421,6 +425,7 @@ export function queueSql(settings: SqlSettings): QueueSql {
         claimed = CASE WHEN (r->14)::boolean THEN 'failed' ELSE claimed END,
         turn = CASE WHEN (r->16)::boolean THEN 0 ELSE turn END,
         group_key = coalesce(r->>19, group_key), group_max = coalesce((r->>20)::int, group_max),
+        ${hasRates ? 'group_rate = coalesce((r->>21)::int[], group_rate),' : ''}
         group_place = CASE WHEN NOT (r->16)::boolean THEN group_place END
       FROM jsonb_array_elements($2::text::jsonb) AS r
       WHERE position + 0 = ANY ($3::text::bigint[]) AND position = ANY (ARRAY[(r->0)::bigint]) AND id = coalesce(r->>1, id)
@@ -498,7 +503,7 @@ export function queueSql(settings: SqlSettings): QueueSql {
       RETURNING ${placeColumns}`,
     // A blocked job that loses its limit becomes due, because no group would wake it.
     rewrite: `WITH ${given} UPDATE ${messages} SET envelope = ${value(1)}, priority = ${value(2, 'int')},
-        group_key = ${value(3)}, group_max = ${value(4, 'int')},
+        group_key = ${value(3)}, group_max = ${value(4, 'int')}, ${hasRates ? `group_rate = ${value(5, 'int[]')},` : ''}
         due_ms = CASE WHEN ${value(3)} IS NULL AND ${isBlockedSql} THEN run_at_ms ELSE due_ms END
       WHERE ${own} AND ${isListed} AND id || '' = ${value(0)} AND NOT running AND ${briefLockWait} RETURNING ${placeColumns}`,
     // Any running node makes due jobs ready. The table of nodes counts only where this cluster uses it too.

@@ -33,6 +33,7 @@ import { PostgresRecords } from './postgres-records.ts'
 import { PostgresSharedJobs } from './postgres-shared-jobs.ts'
 import { keyColumn, type SqlSettings, type StoreSql, storeSql } from './postgres-sql.ts'
 import { PostgresVacuum } from './postgres-vacuum.ts'
+import { RateColumn, rateValueOf } from './rate-column.ts'
 import { RowBatcher } from './row-batcher.ts'
 import { scheduleRunSql } from './schedule-run-sql.ts'
 import type { SchemaWatch } from './schema-watch.ts'
@@ -107,9 +108,11 @@ export class PostgresStore implements MessageStore, StoreTransactions {
     }, timeoutMs)
     this.#revivals = new RowBatcher((values) => this.#run('revive', values), timeoutMs)
     this.#deadRewrites = new RowBatcher((values) => this.#run('rewriteDead', values), timeoutMs)
+    const rates = new RateColumn(connection, settings)
     const queues = new PostgresQueues({
       ...settings,
       connection,
+      rates,
       acks: this.#acks,
       vacuum: new PostgresVacuum(connection, schema),
       knownDead: () => this.#stats.dead,
@@ -126,7 +129,11 @@ export class PostgresStore implements MessageStore, StoreTransactions {
     this.#inserts = new WriteBatcher((inserts) => this.#insert(inserts), isBadData)
     this.#retries = new LockAwareBatcher((retries) => queues.retry(retries), connection.timeoutMs)
     this.#rewrites = new RowBatcher((values) => queues.rewrite(values), timeoutMs)
-    const sql = { ...jobSql(settings), ...scheduleRunSql(settings), ...familySql(settings) }
+    const sql = rates.statements((one) => ({
+      ...jobSql(one),
+      ...scheduleRunSql(one),
+      ...familySql(one),
+    }))
     this.records = new PostgresRecords(connection, sql, schema, cluster)
     this.shared = new PostgresSharedJobs({
       id: settings.sharedId,
@@ -253,8 +260,11 @@ export class PostgresStore implements MessageStore, StoreTransactions {
       return isDeleted
     }
     const failures = asciiJson(JSON.stringify(settlement.failures))
-    if (settlement.kind === 'postponed')
+    if (settlement.kind === 'postponed') {
+      // Another process may have stored the job after a migration that this one has not noticed.
+      if (settlement.placement?.groupLimit?.rate) await this.queues.requireRates()
       return await this.#retries.add({ position, settlement }, failures.length)
+    }
     const match = [id, claim?.attempts ?? null, claim ? Math.round(claim.untilMs) : null]
     const { envelope, diedMs, reason, isDiscarded } = settlement
     const state = [claim?.isRunning, claim?.isLost ? 'lost' : null]
@@ -313,7 +323,14 @@ export class PostgresStore implements MessageStore, StoreTransactions {
 
   async rewrite(job: Parameters<MessageStore['rewrite']>[0]): Promise<boolean> {
     const { position, id, envelope, priority, groupLimit } = job
-    const values = [id, envelope, priority, groupLimit?.key, groupLimit?.max]
+    const values = [
+      id,
+      envelope,
+      priority,
+      groupLimit?.key,
+      groupLimit?.max,
+      rateValueOf(groupLimit),
+    ]
     const rewrites = job.isDead ? this.#deadRewrites : this.#rewrites
     return await rewrites.change(position, values, envelope.length)
   }
@@ -380,6 +397,7 @@ export class PostgresStore implements MessageStore, StoreTransactions {
 
   /** Does not close the client, which the caller owns. */
   async close(): Promise<void> {
+    this.queues.groups.close()
     const acked = this.#acks
       .flush()
       .then(() => this.queues.keys.recheck())

@@ -7,6 +7,7 @@ import { usePolled } from '../../live/polled.ts'
 import { useRowLimit } from '../../parts/row-limit.tsx'
 import { withQuery } from '../../parts/url-query.ts'
 import { waitCauses } from '../../summaries/wait-causes.ts'
+import { HeldGroups } from './held-groups.tsx'
 import { jobsHash } from './jobs-hash.ts'
 
 const shownMax = 6
@@ -46,6 +47,7 @@ export function WhyWaiting({ overview, filter, changes, canViewPayloads }: WhyWa
         ))}
       </ul>
       {more}
+      {waiting.some(({ heldBy }) => heldBy?.group) && <HeldGroups filter={filter} />}
       {canViewPayloads && hasOnly(filter, 'application', 'method') && (
         <WaitingGroups key={changes} filter={filter} />
       )}

@@ -1,6 +1,7 @@
 import type { MissingNode } from '@nodosum/kernel/internal'
 import { z } from 'zod'
-import type { JobGroups } from '../../core/job.ts'
+import { groupHoldText } from '../../core/group-hold-text.ts'
+import type { JobGroups, JobHolds } from '../../core/job.ts'
 import type { AdminService } from '../../driver/admin-service.ts'
 import type { Deadline } from '../../driver/deadline.ts'
 import { payloadRefusals, redactJobs } from '../../driver/job-redaction.ts'
@@ -14,6 +15,7 @@ import {
   counts,
   flag,
   groups,
+  holds,
   isRestricted,
   keptState,
   methodName,
@@ -25,6 +27,7 @@ import {
 
 const pageDefault = 100
 const pageMax = 1_000
+const holdsMax = 100
 
 const application = z.string().min(1).optional()
 
@@ -82,6 +85,37 @@ export function jobListRoutes(service: AdminService): readonly ApiRoute[] {
           } satisfies JobGroups)
         const found = await service.node.jobs.countGroups(query)
         return Response.json({ ...found, ...failedStores(service), ...restriction(service) })
+      },
+    }),
+    apiRoute({
+      method: 'get',
+      path: '/api/v1/job-holds',
+      scope: 'read',
+      summary: 'Tell which groups wait for their limit, what that is, and until when.',
+      query: z.object({ application, group: filters.group }),
+      answer: {
+        description: `Up to ${holdsMax} groups, those that wait longest first`,
+        schema: holds,
+      },
+      run: async ({ deadline, query, scopes }) => {
+        const filter = { application: query.application, ...selectionOf(query, scopes) }
+        const found = await service.node.jobInspector.holds({ ...filter, limit: holdsMax + 1 })
+        const refusals = scopes.includes('payloads')
+          ? await payloadRefusals(service, found, deadline)
+          : null
+        return Response.json({
+          holds: found
+            .toSorted((one, other) => (other.untilMs ?? 0) - (one.untilMs ?? 0))
+            .slice(0, holdsMax)
+            .map(({ group, ...hold }) => ({
+              ...hold,
+              ...(refusals?.has(hold.node) === false && { group }),
+              reason: groupHoldText(hold),
+            })),
+          ...(found.length > holdsMax && { isPartial: true }),
+          ...failedStores(service),
+          ...restriction(service),
+        } satisfies JobHolds)
       },
     }),
     apiRoute({

@@ -3,7 +3,7 @@
 import type { JobCounts, JobState } from '@nodosum/kernel'
 import type { MissingNode } from '@nodosum/kernel/internal'
 import { z } from 'zod'
-import type { JobGroups, JobPage, JobResult, KeptJob } from '../../core/job.ts'
+import type { JobGroups, JobHolds, JobPage, JobResult, KeptJob } from '../../core/job.ts'
 import type { JobOverview } from '../../core/job-overview.ts'
 import { jsonDescription } from '../json-values.ts'
 import { at } from '../report-schemas.ts'
@@ -123,6 +123,26 @@ export const groups: z.ZodType<JobGroups> = z.object({
   isRestricted,
 })
 
+export const holds: z.ZodType<JobHolds> = z.object({
+  holds: z.array(
+    z.object({
+      application: z.string(),
+      group: z.string().optional().describe('Only with the payloads scope'),
+      waitsFor: z
+        .enum(['concurrency', 'rate', 'pause'])
+        .describe('`pause` follows a `postpone` with `wholeGroup`'),
+      untilMs: at.nullable().describe('When the next job may start, if that is known'),
+      groupConcurrencyMax: z.int().optional().describe("Of the group's first waiting job"),
+      groupRate: z.object({ max: z.int(), perMs: z.number() }).optional(),
+      node: z.string().describe('The node that read it from its store'),
+      reason: z.string().describe('The same in words, which follow "The group waits"'),
+    }),
+  ),
+  isPartial: z.literal(true).optional().describe('Set if there are more'),
+  missing: missing.optional(),
+  isRestricted,
+})
+
 const byState = z.object({
   waiting: z.int(),
   delayed: z.int(),
@@ -159,7 +179,9 @@ export const overview: z.ZodType<JobOverview> = z.object({
       heldBy: z
         .object({ group: z.int(), orderingKey: z.int() })
         .optional()
-        .describe('The waiting jobs behind `groupConcurrencyMax`, and behind their ordering key'),
+        .describe(
+          'The waiting jobs behind the limit of their group, and behind their ordering key',
+        ),
       goneNodes: z
         .array(z.string())
         .optional()
