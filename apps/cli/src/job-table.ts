@@ -15,7 +15,7 @@ export function jobTable(jobs: readonly KeptJob[], nodes: ClusterReport['nodes']
     return {
       ID: job.messageId,
       TARGET: methodName(job),
-      STATE: job.state,
+      STATE: job.isSuperseded ? stateOf(job) : job.state,
       DUE: job.isWaitingForChildren ? 'after its children' : dueOf(job),
       ATTEMPTS: attemptsOf(job),
       NODE: hasKept ? undefined : job.node,
@@ -50,7 +50,8 @@ export function causeOf({ cause }: KeptJob): string | undefined {
     : `event ${cause.event} ${cause.id ?? ''}`.trimEnd()
 }
 
-export function stateOf({ state, isWaitingForChildren }: KeptJob): string {
+export function stateOf({ state, isWaitingForChildren, isSuperseded }: KeptJob): string {
+  if (isSuperseded) return `${state}, superseded`
   return isWaitingForChildren ? `${state}, waiting for children` : state
 }
 

@@ -151,3 +151,28 @@ it('drops a row whose jobs someone else has replayed', async () => {
   }
   await expect.poll(later, patience).toEqual([])
 })
+
+it('counts superseded jobs for a deletion, marks them, and asks before it retries one', async () => {
+  const { web, page, seen, dead } = await start(tokens.operate)
+  for (const id of ['a', 'b', 'c']) await web.enqueue(mail.send, `old ${id}`, { id })
+  await expect.poll(dead, patience).toBe(3)
+  seen.isBroken = false
+  for (const id of ['a', 'b']) await web.enqueue(mail.send, `new ${id}`, { id })
+  await expect.poll(() => seen.ran.toSorted(), patience).toEqual(['new a', 'new b'])
+  await page.goto(`${web.adminUrl}/#jobs?state=dead&application=mail`)
+  const rows = page.locator('.job-table tbody tr')
+  await expect.poll(() => rows.filter({ hasText: 'Dead, superseded' }).count(), patience).toBe(2)
+  const retry = async (id: string) => {
+    await page.getByRole('checkbox', { name: `Select ${id}`, exact: true }).check()
+    await page.getByRole('button', { name: 'Retry', exact: true }).click()
+  }
+  await retry('c')
+  await expect.poll(() => seen.ran.at(-1), patience).toBe('old c')
+  await retry('a')
+  await page.getByText('Retry 1 superseded job?').waitFor()
+  expect(seen.ran).toHaveLength(3)
+  await page.getByRole('button', { name: 'Retry 1 job anyway' }).click()
+  await expect.poll(() => seen.ran.at(-1), patience).toBe('old a')
+  await page.getByRole('button', { name: 'Delete all…' }).click()
+  await page.getByText(/^Delete 1 dead job/).waitFor()
+})

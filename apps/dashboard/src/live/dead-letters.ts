@@ -52,6 +52,11 @@ export function countDeadLetters(query: LetterQuery): Promise<LetterCount> {
   return ask('POST', '/replay', { ...query, dryRun: true })
 }
 
+/** A purge also deletes the jobs that a replay skips. */
+export function purgedOf({ skipped, ...counted }: LetterCount): LetterCount {
+  return { ...counted, count: counted.count + (skipped?.count ?? 0) }
+}
+
 export function replayDeadLetters(query: LetterQuery): Promise<LetterCount> {
   return ask('POST', '/replay', query)
 }

@@ -9,6 +9,7 @@ import {
   type Letter,
   openLetter,
   purgeDeadLetters,
+  purgedOf,
   readDeadLetters,
   replayDeadLetters,
 } from '../live/dead-letters.ts'
@@ -72,7 +73,7 @@ export function LetterActions({
       )}
       <Export name={what} {...{ query, canViewPayloads }} />
       {mayManageJobs && letters !== loading && (
-        <Decision key={`${group.count} ${latestMs}`} {...{ what, group, query, onChange }} />
+        <Decision key={`${group.count} ${latestMs}`} {...{ what, query, onChange }} />
       )}
       {/* It comes last, so that it does not move the buttons. */}
       {(current.count !== group.count || current.latestMs !== latestMs) && (
@@ -179,13 +180,12 @@ function Export({ name, query, canViewPayloads }: ExportProps) {
 
 interface DecisionProps {
   readonly what: string
-  readonly group: LetterError
   readonly query: LetterQuery
   readonly onChange: LetterActionsProps['onChange']
 }
 
 /** The replay and delete actions. Counts the matches in the whole cluster first. */
-function Decision({ what, group, query, onChange }: DecisionProps) {
+function Decision({ what, query, onChange }: DecisionProps) {
   const [counted, setCounted] = useState<LetterCount | string>('Counting…')
   useEffect(() => {
     void countDeadLetters(query).catch(errorText).then(setCounted)
@@ -196,8 +196,6 @@ function Decision({ what, group, query, onChange }: DecisionProps) {
     ? ` The replay skips ${plural(skipped.count, 'job')}. ${skipped.reason}.`
     : ''
   const jobs = `${plural(counted.count, 'job')} for ${what}`
-  // A replay also omits jobs whose own id has been enqueued again, which only the row counts.
-  const deleted = Math.max(group.count, counted.count + (skipped?.count ?? 0))
   const application = query.application ?? ''
   const change = async (verb: string, work: Promise<LetterCount>): Promise<void> => {
     const done = await work
@@ -220,7 +218,7 @@ function Decision({ what, group, query, onChange }: DecisionProps) {
       <ConfirmedAction
         name={application}
         verb="Delete"
-        title={`Delete ${plural(deleted, 'job')} for ${what}`}
+        title={`Delete ${plural(purgedOf(counted).count, 'job')} for ${what}`}
         text="Only the jobs with this row's error are deleted. This cannot be undone. Export them first to keep a copy."
         done="Deleted."
         act={() => change('Deleted', purgeDeadLetters(query))}

@@ -60,6 +60,7 @@ export function isInterrupted({ state, worker }: Job, nodes: ClusterReport['node
 export function stateName(job: Job, nodes: ClusterReport['nodes']): string {
   if (isInterrupted(job, nodes)) return 'Interrupted'
   if (job.isWaitingForChildren) return 'Waiting for children'
+  if (job.isSuperseded) return 'Dead, superseded'
   return isPostponed(job) ? 'Postponed' : capital(job.state)
 }
 

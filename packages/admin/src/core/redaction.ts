@@ -26,6 +26,7 @@ const scopeOfField: Readonly<Record<keyof KeptJob, 'read' | 'payloads'>> = {
   // `visibleFields` hides the id of an event.
   cause: 'read',
   isWaitingForChildren: 'read',
+  isSuperseded: 'read',
   priority: 'read',
   attempts: 'read',
   deliveriesMax: 'read',

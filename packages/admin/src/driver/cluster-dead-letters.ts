@@ -24,8 +24,9 @@ const failuresPerStoreMax = 3
 
 const deniedPrefix = 'ERR_NODOSUM_ACL_DENIED: '
 
-const skipReason =
+const undoneReason =
   'A job that ran a step after isLastAttempt was true may have undone earlier steps, as with a refund. To replay one anyway, run nodosum dead-letters replay ID --force'
+const supersededReason = 'A job whose id has been enqueued again would run after the newer one.'
 
 /** The start of a page: a store, a position in it, and whether a shared store has been listed already. */
 interface Cursor {
@@ -140,7 +141,9 @@ export class ClusterDeadLetters {
       return true
     })
     const count = [...nodes.values()].reduce((sum, one) => sum + one, 0)
-    const skipped = skippedCount > 0 && { skipped: { count: skippedCount, reason: skipReason } }
+    const isOne = operation.query.messageId !== undefined
+    const reason = isOne ? undoneReason : `${supersededReason} ${undoneReason}`
+    const skipped = skippedCount > 0 && { skipped: { count: skippedCount, reason } }
     return { count, nodes: Object.fromEntries(nodes), silent, ...skipped }
   }
 

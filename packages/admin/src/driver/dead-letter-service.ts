@@ -105,10 +105,8 @@ export class DeadLetterService {
     operation: DeadLetterOperation & { readonly query: LetterQuery },
   ): Promise<Omit<DeadLettersResponse, 'isShared'>> {
     const query = { ...operation.query, ...('force' in operation && { force: operation.force }) }
-    const isForced = 'force' in query
-    // Only a shared store has steps, and so jobs to skip.
-    const all =
-      box.isShared && !isForced ? await box.replay({ ...query, dryRun: true, force: true }) : 0
+    // Only a shared store has steps and own ids, and so jobs to skip.
+    const all = box.isShared ? await countMatches(box, operation.query) : 0
     const count = await box.replay({ ...query, dryRun: true })
     const isRefused = query.messageId !== undefined && all > count
     // A replay can take hours, so it continues in the background.
@@ -118,5 +116,18 @@ export class DeadLetterService {
         this.#logger.error(fields, 'dead-letter replay did not complete')
       })
     return { result: count, ...(all > count && { skipped: all - count }) }
+  }
+}
+
+const pageSize = 1_000
+
+async function countMatches(box: DeadLetterBox, query: LetterQuery): Promise<number> {
+  let [count, after] = [0, 0]
+  for (;;) {
+    const page = await box.list({ ...query, after, limit: pageSize })
+    count += page.length
+    const last = page[pageSize - 1]
+    if (last === undefined) return count
+    after = last.position
   }
 }

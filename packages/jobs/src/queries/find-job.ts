@@ -2,6 +2,7 @@
 import { type DeadLetter, NodosumError, type StoredJob } from '@nodosum/kernel'
 import type { EncodedPayload } from '@nodosum/kernel/codec'
 import type { Job, JobLabels } from '@nodosum/kernel/internal'
+import { withoutSuperseded } from '../engine/own-ids.ts'
 import { isInDoubt } from '../engine/retry-policy.ts'
 import type { Located } from '../engine/workers.ts'
 import { isGeneratedId, replacedIdOf, uniqueKeyIn, uniqueKeyOf } from '../records/job-ids.ts'
@@ -83,6 +84,8 @@ async function describe(row: StoredJob | DeadLetter, context: QueryContext): Pro
   const job = shownJob(row, context)
   Object.assign(job, labelsOf(context.parseEnvelope(row.envelope)))
   authorizeJob(job, context)
+  if ('diedMs' in row && (await withoutSuperseded(context.store, [row])).length === 0)
+    return { ...job, isSuperseded: true }
   if ((await locateInDoubt(row, 'get', context)) === 'gone') return job
   return { ...job, state: 'running', runAtMs: null, attempts: job.attempts + 1 }
 }

@@ -2,6 +2,7 @@
 import type { JobState } from '@nodosum/kernel'
 import type { EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
 import type { Job } from '@nodosum/kernel/internal'
+import { withoutSuperseded } from '../engine/own-ids.ts'
 import { withoutStack } from '../engine/retry-policy.ts'
 import type { ListedJob } from '../records/job-status.ts'
 import { denialOf } from './job-access.ts'
@@ -76,6 +77,10 @@ export async function replyOf(
     count += 1
     if (sent.size === limit) break
   }
+  const dead = [...sent.keys()].filter((row) => 'diedMs' in row)
+  const latest = new Set(await withoutSuperseded(context.store, dead))
+  for (const row of dead)
+    if (!latest.has(row)) sent.set(row, { ...(sent.get(row) as SentJob), isSuperseded: true })
   return { sent, isRestricted, count }
 }
 

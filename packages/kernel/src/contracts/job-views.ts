@@ -25,6 +25,8 @@ export interface Job {
   readonly cause?: JobCause | undefined
   /** Set on a delayed job that sleeps in `context.children`. */
   readonly isWaitingForChildren?: true | undefined
+  /** Set on a dead job whose own id has been enqueued again. Retrying it would run an old payload after a newer one. */
+  readonly isSuperseded?: true | undefined
   readonly priority: number
   /** The attempts so far, including a running one. */
   readonly attempts: number

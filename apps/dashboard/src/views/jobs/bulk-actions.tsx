@@ -2,7 +2,7 @@ import type { JobPage } from '@nodosum/admin'
 import type { LetterCount } from '@nodosum/admin/internal'
 import { plural } from '../../format/names.ts'
 import { call } from '../../live/admin-api.ts'
-import { countDeadLetters, purgeDeadLetters } from '../../live/dead-letters.ts'
+import { countDeadLetters, purgeDeadLetters, purgedOf } from '../../live/dead-letters.ts'
 import { describeFilter, hasOnly, type JobFilter, type Tab } from '../../live/job-filter.ts'
 import { type Counted, changeQueue, countGroup } from '../../live/jobs.ts'
 import { type Action, failureText, type Outcome, type Proposal } from '../../parts/action.tsx'
@@ -83,7 +83,7 @@ async function proposalFor(verb: Verb, target: Target): Promise<Proposal | Outco
   if (counted.error !== undefined) throw counted.error
   const skipped =
     verb === 'Retry' && state === 'dead' ? ' A job is skipped if a newer one has its id.' : ''
-  if (counted.count === 0 && verb !== 'Delete') {
+  if (counted.count === 0) {
     const running = state === 'unfinished' ? ' Running jobs are stopped in their own tab.' : ''
     return { done: `No job matches now.${skipped}${running}`, failed: counted.unread }
   }
@@ -149,7 +149,7 @@ async function apply(
   const { method, group, scheduleId, id, sinceMs, untilMs } = filter
   const queue = { application, method }
   if (verb === 'Delete' && hasOnly(filter, 'application', 'method'))
-    return await (dryRun ? countDeadLetters : purgeDeadLetters)(queue)
+    return dryRun ? purgedOf(await countDeadLetters(queue)) : await purgeDeadLetters(queue)
   const terms = { state: state === 'unfinished' ? undefined : state, group, scheduleId, id, dryRun }
   const times = { sinceMs: sinceMs && Number(sinceMs), untilMs: untilMs && Number(untilMs) }
   const route =

@@ -46,7 +46,17 @@ export function JobActions({ jobs, state, action }: JobActionsProps) {
 
 export function RetryButton({ jobs, state, action }: JobActionsProps) {
   const verb = retryVerbs[state]
-  const retry = () => action.run(() => applyToEach(jobs, retryJob, 'Requested a run of'))
+  const act = () => applyToEach(jobs, retryJob, 'Requested a run of')
+  const superseded = jobs.filter((job) => job.isSuperseded).length
+  const retry = () =>
+    superseded === 0
+      ? action.run(act)
+      : action.propose({
+          title: `Retry ${plural(superseded, 'superseded job')}?`,
+          text: 'A newer job with the same id has been enqueued. The old payload would run after it, and may undo its work.',
+          verb: `Retry ${plural(jobs.length, 'job')} anyway`,
+          act,
+        })
   return <>{verb && action.button(verb, retry, jobs.length === 0)}</>
 }
 

@@ -81,6 +81,7 @@ export const keptJob: z.ZodType<KeptJob> = z.object({
     .or(z.object({ parent: z.string().describe('A message id') }))
     .optional(),
   isWaitingForChildren: z.literal(true).optional(),
+  isSuperseded: z.literal(true).optional().describe('The job is dead, and a newer one has its id'),
   priority: z.int(),
   attempts: z.int(),
   deliveriesMax: z.int().nullable(),
