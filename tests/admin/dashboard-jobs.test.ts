@@ -301,7 +301,9 @@ it('finds, edits and removes a stored schedule, which keeps its payload and head
   await page.getByRole('button', { name: 'Run now', exact: true }).click()
   await see('The job is enqueued.')
   await expect.poll(() => page.locator('#stored a[href^="#jobs?job="]').count(), patience).toBe(1)
-  expect(await page.getByText('Find its runs').first().getAttribute('href')).toBe('#jobs?find=20')
+  expect(await page.getByText('Find its runs').first().getAttribute('href')).toMatch(
+    /^#jobs\?application=\w+&method=\w+&scheduleId=20&state=waiting$/,
+  )
   await press('Remove…')
   await press('Remove permanently')
   await see('Removed 20.', 'Only the stored schedule listed below is included.')

@@ -41,4 +41,5 @@ it('the waiting tab names each tenant that waits for its rate, and leads to its 
   expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360)
   await held.getByRole('link', { name: 'trial' }).click()
   await expect.poll(() => held.allTextContents()).toEqual([expect.stringMatching(/^trial/)])
+  expect(await page.locator('.wait-causes').textContent()).not.toContain('4 jobs')
 })

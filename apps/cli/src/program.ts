@@ -23,6 +23,7 @@ import { keys } from './commands/keys.ts'
 import { loadTest } from './commands/load-test.ts'
 import { locks } from './commands/locks.ts'
 import { members } from './commands/members.ts'
+import { methods } from './commands/methods.ts'
 import { pending } from './commands/pending.ts'
 import { profile } from './commands/profile.ts'
 import { remove } from './commands/remove.ts'
@@ -52,6 +53,7 @@ const commands: Readonly<Record<string, readonly AddCommand[]>> = {
     applications,
     pending,
     locks,
+    methods,
     events,
     tap,
     audit,

@@ -45,7 +45,8 @@ interface PageProps {
 export function Page({ live, state }: PageProps) {
   const theme = useTheme()
   const { connection, report, session } = state
-  useTabState(report)
+  const age = useConnection(state)
+  useTabState(report, report !== null && connectionNotice(report, age) !== null)
   if (connection === 'signed out') {
     const canRead = session !== null
     return (
@@ -56,22 +57,22 @@ export function Page({ live, state }: PageProps) {
     )
   }
   if (report === null) return <Waiting retryAt={state.retryAt} onRetry={() => live.connect()} />
-  return <Report {...{ live, state, report, theme }} />
+  return <Report {...{ live, state, report, theme }} connection={age} />
 }
 
 interface ReportProps extends PageProps {
   readonly report: ClusterReport
   readonly theme: Theme
+  readonly connection: ReturnType<typeof useConnection>
 }
 
-function Report({ live, state, report, theme }: ReportProps) {
+function Report({ live, state, report, theme, connection }: ReportProps) {
   const { events, history, session, olderEvents } = state
   const [zone, setZone] = useStoredValue('zone')
   // Before anything below formats a time.
   showUtc(zone === 'utc')
   const timeline = useMemo(() => timelineOf(events), [events])
   const failures = useMemo(() => failuresIn(timeline), [timeline])
-  const connection = useConnection(state)
   const notice = connectionNotice(report, connection)
   const silence = silenceNotice(report)
   const isStale = notice !== null
@@ -150,16 +151,19 @@ function Report({ live, state, report, theme }: ReportProps) {
             <Topics report={report} />
             <KeyedState report={report} />
             {hasRequests && <Requests report={report} />}
-            <DeadLetters
-              events={events}
-              atMs={report.atMs}
-              isShown={hasDeadLetters}
-              onFound={() => setHasFoundLetters(true)}
-              canViewPayloads={permissions.canViewPayloads}
-              // Its actions do not depend on the report, so a late one must not discard a confirmation.
-              mayManageJobs={hasJobsScope}
-            />
           </>
+        )}
+        {/* Another screen only needs to know whether the header links to it. */}
+        {size > 0 && (view === undefined || !hasFoundLetters) && (
+          <DeadLetters
+            events={events}
+            atMs={report.atMs}
+            isShown={view === undefined && hasDeadLetters}
+            onFound={() => setHasFoundLetters(true)}
+            canViewPayloads={permissions.canViewPayloads}
+            // Its actions do not depend on the report, so a late one must not discard a confirmation.
+            mayManageJobs={hasJobsScope}
+          />
         )}
         <Footer
           session={session}
@@ -244,9 +248,9 @@ function useTheme(): Theme {
 }
 
 /** Shows the cluster state in the tab's title and icon. */
-function useTabState(report: ClusterReport | null): void {
-  const title = report === null ? 'Nodosum' : tabTitle(report)
-  const icon = report?.verdict.level === 'trouble' ? 'icon-trouble.svg' : 'icon-well.svg'
+function useTabState(report: ClusterReport | null, isStale: boolean): void {
+  const title = report === null ? 'Nodosum' : tabTitle(report, isStale)
+  const icon = isStale || report?.verdict.level === 'trouble' ? 'icon-trouble.svg' : 'icon-well.svg'
   useEffect(() => {
     document.title = escapeControls(title)
   }, [title])

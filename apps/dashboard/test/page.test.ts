@@ -379,6 +379,7 @@ describe('the jobs view', () => {
     await respond('job-overview', overviewOf({ retrying: 2 }, { completed: [1], failed: [9] }))
     await respond('jobs*', { jobs: ['job-1', 'job-2'].map(retryingJob), next: null })
     await respond('jobs/job-1', retryingJob('job-1'))
+    await respond('jobs/job-1/children', { calls: [] })
   })
 
   it('cancels the selected jobs after a confirmation, and reports those that it could not', async () => {

@@ -1,6 +1,7 @@
 /** What only Nodosum's own packages use. It is not public API. */
 
 export type { CanaryReport } from './core/canary-report.ts'
+export type { ClusterMethods, MethodFigures, MethodRow } from './core/cluster-methods.ts'
 export type { ClusterEvent, History } from './core/cluster-report.ts'
 export type {
   LetterCount,
@@ -10,6 +11,7 @@ export type {
   LetterQuery,
   OpenedLetter,
 } from './core/dead-letter.ts'
+export type { EndedNode } from './core/ended-node.ts'
 export type { HubRow } from './core/hub-report.ts'
 export type { JobOverview } from './core/job-overview.ts'
 export type { LockReport } from './core/lock-report.ts'
@@ -25,6 +27,7 @@ export { examineCluster } from './diagnosis/examine-cluster.ts'
 export { type Cause, type Conclusion, type Finding, passed, problem } from './diagnosis/finding.ts'
 export { type Dates, datesOf, type PeerFacts } from './diagnosis/peer-facts.ts'
 export type { TappedNodes, TapUpdate } from './driver/cluster-tap.ts'
+export type { HandlerErrors } from './driver/handler-errors.ts'
 export { storeOnlyNode } from './driver/store-only-node.ts'
 export type { CallAnswer, KeyStep, KnownKey, NodeLocks, PendingRequests } from './ports.ts'
 export { TunnelClient } from './tunnel/tunnel-client.ts'

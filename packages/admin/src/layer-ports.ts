@@ -1,6 +1,7 @@
 import type { AbortSignal, ControlCaller, Tracing } from '@nodosum/kernel'
 import type { CanaryCounts, CanaryWatch, HistogramSnapshot } from '@nodosum/kernel/internal'
 import type { DeadLetter } from './core/dead-letter.ts'
+import type { MethodHistory } from './core/method-report.ts'
 import type { SlowRequest } from './core/node-report.ts'
 import type { ClusterJobs, DeadLetterBox, JobInspector, PendingRequests } from './ports.ts'
 
@@ -13,7 +14,7 @@ export interface ApplicationSnapshot
     readonly failed: Counts<string>
     readonly durationMs: HistogramSnapshot
   }
-  readonly errorBudget: Counts<'burn'>
+  readonly errorBudget: Counts<'burn' | 'requests' | 'failures'>
   readonly slowest: readonly (Pick<SlowRequest, 'to' | 'tookMs' | 'attempts' | 'error'> & {
     readonly method: string | null
     readonly endedMs: number
@@ -29,6 +30,7 @@ export interface Messaging {
   tap: Tracing | null
   readonly memory: Counts<'heldBytes' | 'maxBytes'>
   snapshot(): Readonly<Record<string, ApplicationSnapshot>>
+  methodHistories(): readonly MethodHistory[]
   canaryCounts(watch: CanaryWatch): CanaryCounts
   oldestRequests(application: string): PendingRequests[string]['oldest']
   application(name: string): {

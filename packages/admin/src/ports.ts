@@ -33,6 +33,7 @@ import type { NodeJobReport } from './core/job-overview.ts'
 import type { LinkStats } from './core/link-history.ts'
 import type { LockBackend, NodeLockActivity } from './core/lock-report.ts'
 import type { SeenMember } from './core/merge-reports.ts'
+import type { MethodHistory } from './core/method-report.ts'
 import type { DrainProgress, NodeReport, ProcessStats, ResourceUsage } from './core/node-report.ts'
 import type {
   StoredScheduleEditor,
@@ -116,6 +117,8 @@ export interface AdminNode {
   figures(): NodeStats
   /** Returns `figures().applications` at a lower cost. Called once a second. */
   applicationStats(): NodeStats['applications']
+  /** The last 15 minutes of the methods that this node serves. */
+  methodHistories?(): readonly MethodHistory[]
   /** Counts the pending jobs in a store that only this node can read. Called once a second. */
   localJobs(): number
   /** Returns the detailed state of one part of the node, as JSON-serializable data. */

@@ -44,7 +44,7 @@ describe('openOutbox', () => {
       failures: [{ message: 'no tea' }, { message: 'no tea' }],
       payload: Buffer.from('tea'),
     })
-    const detail = '0 jobs pending, 1 dead letters'
+    const detail = '0 jobs pending, 1 dead letter'
     expect(outbox.health()).toEqual({ name: 'store', status: 'ok', detail })
     deliver.mockResolvedValue(undefined)
     expect(await outbox.deadLetters.replay({})).toBe(1)

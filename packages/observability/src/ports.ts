@@ -15,6 +15,7 @@ export interface ApplicationStats {
     readonly durationMs: HistogramSnapshot
   }
   readonly requestBytes: HistogramSnapshot
+  readonly methods: readonly MethodStats[]
   readonly retries: number
   readonly hedges: number
   readonly handlerErrors: number
@@ -27,6 +28,14 @@ export interface ApplicationStats {
   readonly errorBudget: { readonly burn: number }
   readonly peerErrorBudgets: readonly { readonly peer: string; readonly burn: number }[]
   readonly breakers: readonly { readonly peer: string; readonly state: string }[]
+}
+
+/** The calls of one method that a node has served. */
+export interface MethodStats extends Counts<'calls' | 'errors'> {
+  /** Null for untyped calls. */
+  readonly method: string | null
+  readonly kind: string
+  readonly durationMs: HistogramSnapshot
 }
 
 /** Lane stats over all sessions, from a session table's `laneCounts`. */

@@ -26,6 +26,7 @@ export function histogram(
 
 export function application(changes: Partial<ApplicationStats> = {}): ApplicationStats {
   return {
+    methods: [],
     messages: {
       sent: 10,
       received: 5,

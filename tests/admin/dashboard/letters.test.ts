@@ -173,6 +173,25 @@ it('counts superseded jobs for a deletion, marks them, and asks before it retrie
   expect(seen.ran).toHaveLength(3)
   await page.getByRole('button', { name: 'Retry 1 job anyway' }).click()
   await expect.poll(() => seen.ran.at(-1), patience).toBe('old a')
+  await expect.poll(() => rows.count(), patience).toBe(1)
   await page.getByRole('button', { name: 'Delete all…' }).click()
-  await page.getByText(/^Delete 1 dead job/).waitFor()
+  await page.getByText('Delete 1 dead job of mail?').waitFor()
+})
+
+it('links to the dead letters from every screen, and follows a replay to its end', async () => {
+  const { web, page, seen, counts, kill, prepare } = await start(tokens.operate)
+  await kill(Array(300).fill('status 503'))
+  await page.goto(`${web.adminUrl}/#schedules`)
+  await page.locator('header').getByRole('link', { name: 'Dead letters' }).click()
+  seen.isBroken = false
+  await (await prepare('status 503', 'Replay 300'))()
+  await expect.poll(counts, { timeout: 20_000 }).toEqual([''])
+
+  seen.isBroken = true
+  const [again] = await kill(['status 404'])
+  await page.goto(`${web.adminUrl}/#jobs?find=${again?.messageId}`)
+  const found = page.locator('#job-search tbody tr')
+  await found.waitFor()
+  await web.deadLetters.purge({})
+  await found.waitFor({ state: 'detached', timeout: 20_000 })
 })

@@ -109,5 +109,57 @@ it.each(['its own', 'the same'])(
     await text('#now').toMatch(/\d+ calls? failed or timed out/)
     await text('#account').toMatch(/^Unknown outcomes 0 in 15 min/)
     await text('#events').not.toContain('for good')
+    await open(`#node:${killed.id}`)
+    await text('.drawer').toMatch(/as in a crash|left no report/)
+    await text('.drawer').toContain('Recent events')
   },
 )
+
+it('keeps the last report of a process that has gone, and finds nodes as they are shown', async () => {
+  const { web, page, open, text, startRunning } = await start()
+  const stuck = await startRunning('stuck')
+  stuck.application('stock').onRequest(() => 'tea')
+  await settled([web, stuck])
+  await expect.poll(() => web.application('stock').request('stuck', null), patience).toBe('tea')
+  await open()
+  const find = async (typed: string) => {
+    await page.locator('header').getByLabel('Find a node').fill(typed)
+    await page.keyboard.press('Enter')
+  }
+  await find('st…ck')
+  await text('#drawer-title').toContain('stuck')
+  await find(`pid ${process.pid}`)
+  await text('.drawer').toContain('Alive for')
+  await find('nobody')
+  await text('.drawer').toContain('The cluster has no node with this name.')
+})
+
+it('counts every failed call although reports were missed, and says what is an estimate or stale', async () => {
+  const { web, page, open, text, startRunning } = await start()
+  const worker = await startRunning('worker')
+  worker
+    .application('stock')
+    .onRequest((_, { signal }) => new Promise((end) => signal.addEventListener('abort', end)))
+  await settled([web, worker])
+  await page.route('**/api/v1/live*', () => undefined)
+  await open()
+  await text('h1').toBe('All 2 nodes are healthy')
+  let reports = 0
+  await page.route('**/api/v1/cluster', async (route) => {
+    if (++reports % 3 === 0) return await route.continue()
+    await route.abort()
+  })
+  for (let count = 0; count < 4; count++)
+    await expect(
+      web.application('stock').request('worker', null, { timeoutMs: 1_050 }),
+    ).rejects.toThrow()
+  await text('#signals').toMatch(/Failed calls 4 in/)
+  await text('#applications').toContain('too few to tell 4 of 4 requests failed')
+  const history = await fetch(`${web.adminUrl}/api/v1/history`, {
+    headers: { authorization: `Bearer ${tokens.read}` },
+  })
+  const { p99Ms } = (await history.json()) as { p99Ms: number[] }
+  expect(Math.max(...p99Ms)).toBeLessThan(2_000)
+  await web.close()
+  await expect.poll(() => page.title(), patience).toMatch(/^no current report/)
+})

@@ -82,3 +82,30 @@ it('names a paused queue, and closes the form of a schedule that was paused', as
   await see('report cannot run, because its queue schedule.report is paused.')
   expect(await page.getByRole('link', { name: 'its queue is paused' }).count()).toBe(1)
 })
+
+it('links only to jobs that exist, and lists the runs of that schedule alone', async () => {
+  const { node, page, open, see } = await start()
+  await node.jobs.setSchedule(mail.digest, 'a', { id: 'acme', ...leapDay })
+  await node.jobs.runSchedule(mail.digest, 'acme')
+  await expect
+    .poll(async () => (await node.jobs.getSchedule(mail.digest, 'acme'))?.lastRun?.state, {
+      timeout: 12_000,
+    })
+    .toBe('completed')
+  await open()
+  await see('completed')
+  expect(await page.getByRole('link', { name: 'completed' }).count()).toBe(0)
+  expect(await page.getByRole('link', { name: 'Find its runs' }).getAttribute('href')).toBe(
+    '#jobs?application=mail&method=digest&scheduleId=acme&state=completed',
+  )
+})
+
+it('finds the lock of a schedule by the name that the page shows', async () => {
+  const { node, page, see } = await start()
+  node.schedule('report', leapDay, () => undefined)
+  await page.goto(`${node.adminUrl}/#locks?search=planner+of+schedule+report`)
+  await see('1 of 1 has a confirmed leader')
+  await page.getByRole('button', { name: 'Revoke planner of schedule report' }).click()
+  await page.getByRole('button', { name: 'Revoke the lock' }).click()
+  await see(/^Revoked\. It passes on/)
+})

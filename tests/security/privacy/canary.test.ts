@@ -11,7 +11,7 @@ import { cluster, scratch } from '../../support/start-nodes.ts'
 import { failDatabase } from './database-faults.ts'
 import { leaksOf } from './exceptions.ts'
 import { useJobHistory } from './job-history.ts'
-import { Outputs } from './outputs.ts'
+import { canary, Outputs, tokens } from './outputs.ts'
 import {
   failCalls,
   failCoordination,
@@ -46,7 +46,11 @@ async function failEveryFeature(
     // A new route that needs parameters fails here, until the canary passes them.
     const unread = [...statuses].filter(([, all]) => !all.includes(200) && !all.includes(403))
     expect(unread.map(([route]) => route)).toEqual(client ? [] : ['/api/v1/job-by-id'])
-    expect(statuses.get('/api/v1/stored-schedules')).toEqual([403])
+    for (const route of ['stored-schedules', 'handler-errors'])
+      expect(statuses.get(`/api/v1/${route}`)).toEqual([403])
+    const headers = { authorization: `Bearer ${tokens.payloads}` }
+    const thrown = await fetch(`${node.adminUrl}/api/v1/handler-errors`, { headers })
+    expect(await thrown.text()).toContain(canary('thrown'))
   }
   await useJobHistory(a, outputs, client !== null)
   await outputs.readNode(a)

@@ -29,6 +29,7 @@ const eventsMax = 1_000
 /** A node reports every second, so a stream that is silent for this long may be stuck in a proxy's buffer. */
 const silenceMs = 3_000
 const pollMs = 1_000
+const historyPauseMs = 3_000
 
 /** Holds the live connection to the server and reconnects when it breaks. */
 export class LiveCluster {
@@ -49,6 +50,9 @@ export class LiveCluster {
   #failures = 0
   /** Whether this connection has started loading the history and earlier events. */
   #hasPast = false
+  /** Whether the history lacks seconds or late samples that the node has. */
+  #hasGaps = false
+  #historyReadMs = Number.NEGATIVE_INFINITY
   /** Numbers the connection attempts, so that late responses to an earlier attempt are ignored. */
   #attempt = 0
 
@@ -177,10 +181,25 @@ export class LiveCluster {
   #report(report: ClusterReport): void {
     this.#failures = 0
     const { signals, verdict } = report
+    const { report: before, history: known } = this.#state
+    const isAhead = signals?.atMs > (known.atMs.at(-1) ?? Number.POSITIVE_INFINITY) + 1_000
+    if (this.#hasPast && (isAhead || signals?.revision !== before?.signals?.revision))
+      this.#hasGaps = true
     const history =
       signals == null ? this.#state.history : withSignals(this.#state.history, signals)
     this.#set({ connection: 'open', report, reportedAt: performance.now(), history })
     if (!this.#hasPast && verdict.level !== 'starting') void this.#loadPast()
+    if (this.#hasGaps && performance.now() - this.#historyReadMs > historyPauseMs)
+      void this.#fillGaps()
+  }
+
+  async #fillGaps(): Promise<void> {
+    const attempt = this.#attempt
+    this.#hasGaps = false
+    this.#historyReadMs = performance.now()
+    const history = await api.readHistory().catch(() => null)
+    if (history === null) this.#hasGaps = true
+    else if (attempt === this.#attempt) this.#set({ history })
   }
 
   #addEvents(added: readonly ClusterEvent[]): void {

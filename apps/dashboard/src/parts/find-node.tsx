@@ -4,21 +4,23 @@ import { processOf } from '../cluster/members.ts'
 import { byName } from '../format/names.ts'
 import { openNode } from './node-hash.ts'
 
-/** A search field that opens a node by full or partial name, or by host name. */
+/** A search field that opens a node by a part of its name or its process, as the page shows them. */
 export function FindNode({ report, id }: { report: ClusterReport; id: string }) {
   const [typed, setTyped] = useState('')
   const names = Object.keys(report.nodes).sort(byName)
   const open = (event: Event): void => {
     event.preventDefault()
     const part = typed.trim().toLowerCase()
-    const matching = names.filter((name) => name.toLowerCase().includes(part))
-    const onHost = names.find((one) =>
-      report.nodes[one]?.process?.host.toLowerCase().includes(part),
-    )
+    if (part === '') return
+    // A long name is shown with a gap.
+    const matches = (text: string): boolean =>
+      part.split('…').every((piece) => text.toLowerCase().includes(piece))
+    const matching = names.filter(matches)
+    const onHost = names.find((one) => matches(processOf(report.nodes[one])))
     const name = matching.find((one) => one.toLowerCase() === part) ?? matching[0] ?? onHost
-    if (part === '' || name === undefined) return
     setTyped('')
-    openNode(name)
+    // The panel says so if there is no such node.
+    openNode(name ?? typed.trim())
   }
   return (
     <form class="find-node" onSubmit={open}>

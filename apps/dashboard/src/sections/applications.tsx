@@ -1,6 +1,6 @@
 import type { ApplicationRow, ClusterReport } from '@nodosum/admin'
 import { byName, list, plural } from '../format/names.ts'
-import { duration, share } from '../format/quantities.ts'
+import { count, duration, share } from '../format/quantities.ts'
 import { Amount, Count, Rate } from '../parts/amount.tsx'
 import { Name } from '../parts/node-name.tsx'
 import { useRowLimit } from '../parts/row-limit.tsx'
@@ -28,9 +28,10 @@ export function Applications({
           <p class="small soft">
             Failures are counted by the responding nodes, and by those that ended in the last
             15&nbsp;min. They omit interrupted jobs.
+            {hasRequests && ' Percentiles are estimated from histograms.'}
             {hasRequests &&
               rows.some(([, { failed }]) => failed > 0) &&
-              ' The error budget counts unanswered and rejected requests, not the errors that handlers throw.'}
+              ' The error budget counts unanswered and rejected requests, but not invalid or denied ones, nor the errors that handlers throw.'}
           </p>
         )
       }
@@ -71,13 +72,16 @@ interface RowProps {
 }
 
 function Row({ name, row, report, hasRequests }: RowProps) {
-  const { nodes, requestsPerS, messagesPerS, p99Ms, waiting, failed, budgetUsed } = row
+  const { nodes, requestsPerS, messagesPerS, p99Ms, waiting, failed, budgetUsed, unbudgeted } = row
   return (
     <tr>
       <td>
-        <b>
-          <Name name={name} />
-        </b>
+        <a href={`#methods?${new URLSearchParams({ application: name })}`}>
+          <b>
+            <Name name={name} />
+          </b>
+        </a>
+        {failed > 0 && <small class="narrow-only">{`${count(failed)} failed`}</small>}
       </td>
       <td title={list(nodes, 20)}>
         {nodes.length === 0 ? <span class="doubt">no node</span> : plural(nodes.length, 'node')}
@@ -110,7 +114,14 @@ function Row({ name, row, report, hasRequests }: RowProps) {
       </td>
       {hasRequests && (
         <td class="number wide-only">
-          <Amount of={share(budgetUsed)} />
+          {unbudgeted && budgetUsed === 0 ? (
+            <>
+              <span class="doubt">too few to tell</span>
+              <small>{`${unbudgeted.failures} of ${plural(unbudgeted.requests, 'request')} failed`}</small>
+            </>
+          ) : (
+            <Amount of={share(budgetUsed)} />
+          )}
         </td>
       )}
     </tr>

@@ -11,6 +11,7 @@ import { LetterActions, type LetterPermissions } from './letter-actions.tsx'
 
 /** Throttles refreshes: scanning all stores is costly, and dead letters may arrive every second. */
 const pauseMs = 5_000
+const followMs = 1_000
 /** Keeps the stores busy for at most about a tenth of the time. */
 const pauseFactor = 10
 
@@ -141,6 +142,8 @@ function useDeadLetters(events: readonly ClusterEvent[]) {
   const [page, setPage] = useState<LetterErrors | null>(null)
   const [error, setError] = useState<string | null>(null)
   const [asked, setAsked] = useState(0)
+  /** A replay continues in the background, so a change is followed for as long as the count falls. */
+  const countToFollow = useRef<number | null>(null)
   const last = events
     .filter(({ event }) => event.startsWith('message.'))
     .map(({ id, count: repeats }) => `${id} ${repeats}`)
@@ -154,18 +157,21 @@ function useDeadLetters(events: readonly ClusterEvent[]) {
     let seen: string | null = null
     const poll = async (): Promise<void> => {
       const startedMs = performance.now()
-      if (seen !== latest.current) {
+      if (seen !== latest.current || countToFollow.current !== null) {
         seen = latest.current
         await readLetterErrors().then(
           (answer) => {
             if (!isWanted) return
+            const isFalling = answer.count > 0 && answer.count < (countToFollow.current ?? 0)
+            countToFollow.current = isFalling ? answer.count : null
             setPage(answer)
             setError(null)
           },
           ({ message }: Error) => isWanted && setError(message),
         )
       }
-      const waitMs = Math.max(pauseMs, (performance.now() - startedMs) * pauseFactor)
+      const leastMs = countToFollow.current === null ? pauseMs : followMs
+      const waitMs = Math.max(leastMs, (performance.now() - startedMs) * pauseFactor)
       if (isWanted) timer = setTimeout(() => void poll(), Math.min(retryMs, waitMs))
     }
     void poll()
@@ -179,5 +185,9 @@ function useDeadLetters(events: readonly ClusterEvent[]) {
     const timer = setInterval(() => setAsked((count) => count + 1), retryMs)
     return () => clearInterval(timer)
   }, [asked])
-  return { page, error, reload: () => setAsked((count) => count + 1) }
+  const reload = (): void => {
+    countToFollow.current = Number.POSITIVE_INFINITY
+    setAsked((count) => count + 1)
+  }
+  return { page, error, reload }
 }

@@ -30,7 +30,7 @@ export function Footer({ session, sections, hasKeys, onKeys, onSignIn, onSignOut
             <kbd>1</kbd> to <kbd>{sections}</kbd> sections
           </span>
           <span>
-            <kbd>j</kbd> jobs, <kbd>s</kbd> schedules, <kbd>l</kbd> locks
+            <kbd>m</kbd> methods, <kbd>j</kbd> jobs, <kbd>s</kbd> schedules, <kbd>l</kbd> locks
           </span>
           <span>
             <kbd>t</kbd> light or dark

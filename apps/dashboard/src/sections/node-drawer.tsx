@@ -1,5 +1,5 @@
 import type { ClusterReport } from '@nodosum/admin'
-import type { ResourceUsage } from '@nodosum/admin/internal'
+import type { EndedNode, ResourceUsage } from '@nodosum/admin/internal'
 import { useEffect, useRef } from 'preact/hooks'
 import { type Member, membersOf, presentOf, processOf } from '../cluster/members.ts'
 import type { TimelineEvent } from '../cluster/timeline.ts'
@@ -7,14 +7,17 @@ import { list, numeral, plural } from '../format/names.ts'
 import { age, bytesOf, count, type Quantity, text } from '../format/quantities.ts'
 import { clock, date, moment, zoned } from '../format/times.ts'
 import { act, drain, removeMember, type Session, undrain } from '../live/admin-api.ts'
+import { usePolled } from '../live/polled.ts'
 import { Amount } from '../parts/amount.tsx'
 import { Bar } from '../parts/bar.tsx'
 import { ConfirmedAction } from '../parts/confirmed-action.tsx'
 import { NodeName, Sentence } from '../parts/node-name.tsx'
+import { endedSummary, lastWork } from '../summaries/ended-node.ts'
 import { eventWords } from '../summaries/events.ts'
 import { NodeHubs } from './hubs.tsx'
 
 const eventsMax = 8
+const endedIntervalMs = 10_000
 
 interface NodeDrawerProps {
   readonly name: string
@@ -49,7 +52,7 @@ export function NodeDrawer({ name, report, timeline, session, isStale, onClose }
         </button>
       </div>
       {member === undefined ? (
-        <p>The cluster has no node with this name.</p>
+        <Ended {...{ name, report, timeline }} />
       ) : (
         <Details key={name} {...{ member, report, timeline, session, isStale }} />
       )}
@@ -126,6 +129,38 @@ function Details({ member, report, timeline, session, isStale }: DetailsProps) {
             act={() => act(name, action.name)}
           />
         ))}
+    </>
+  )
+}
+
+/** The story of a process that is no longer listed. */
+function Ended({ name, report, timeline }: Pick<NodeDrawerProps, 'name' | 'report' | 'timeline'>) {
+  const path = `ended-nodes/${encodeURIComponent(name.toWellFormed())}`
+  const { data, error } = usePolled<{ ended: EndedNode | null }>(path, endedIntervalMs)
+  if (data === null) return <p class="soft">{error ?? 'Loading…'}</p>
+  const row = data.ended ?? undefined
+  const hasEvents = timeline.some(({ node }) => node === name)
+  if (row === undefined && !hasEvents) return <p>The cluster has no node with this name.</p>
+  return (
+    <>
+      <p>
+        {row ? endedSummary(row, report.atMs) : 'It is no longer a member, and left no report.'}
+      </p>
+      {row && (
+        <>
+          <h3>Last report, at {clock(row.figuresAtMs)}</h3>
+          <dl class="facts">
+            {Object.entries(row.applications).map(([application, work]) => (
+              <div key={application}>
+                <dt>{application}</dt>
+                <dd>{lastWork(work)}</dd>
+              </div>
+            ))}
+          </dl>
+          <Resources room={row.room} />
+        </>
+      )}
+      <Past {...{ name, report, timeline }} />
     </>
   )
 }

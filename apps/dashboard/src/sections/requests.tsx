@@ -42,7 +42,7 @@ function Slowest({
             <th class="number">Slowest</th>
             <th class="wide-only">in 15 min</th>
             <th>Request</th>
-            <th class="number wide-only">Finished at</th>
+            <th class="number">Finished at</th>
           </tr>
         </thead>
         <tbody>
@@ -62,7 +62,7 @@ function Slowest({
                   <Sentence text={describeRoute(request)} names={names} />
                 </small>
               </td>
-              <td class="number soft wide-only">{moment(request.endedAtMs, report.atMs)}</td>
+              <td class="number soft">{moment(request.endedAtMs, report.atMs)}</td>
             </tr>
           ))}
         </tbody>

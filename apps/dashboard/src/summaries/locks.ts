@@ -9,12 +9,33 @@ export function isSingleton({ name }: Lock): boolean {
   return name.startsWith('singleton/')
 }
 
+const prefixes = [
+  { stored: 'singleton/nodosum.schedule/', shown: 'planner of schedule ' },
+  { stored: 'nodosum.schedule.run/', shown: 'run of schedule ' },
+]
+
 /** Names a lock as its user knows it. */
 export function lockTitle({ name }: Lock): string {
-  return name
-    .replace(/^singleton\/nodosum\.schedule\//, 'planner of schedule ')
-    .replace(/^nodosum\.schedule\.run\//, 'run of schedule ')
-    .replace(/^singleton\/(?=.)/, '')
+  const { stored = '', shown = '' } = prefixes.find((one) => name.startsWith(one.stored)) ?? {}
+  return (shown + name.slice(stored.length)).replace(/^singleton\/(?=.)/, '')
+}
+
+/** Turns the start of a title into the start of its lock's name. */
+export function storedName(title: string): string {
+  const prefix = prefixes.find(({ shown }) => title.startsWith(shown.trimEnd()))
+  return prefix === undefined ? title : prefix.stored + title.slice(prefix.shown.length)
+}
+
+/** A holder learns of a revocation only when it renews its lease, and reports the lock until then. */
+export function withRevoked(report: LockReport, revoked: readonly Lock[]): LockReport {
+  const problem = 'Revoked. It passes on when its holder releases it, or its lease expires.'
+  const isRevoked = ({ name, holder }: Lock): boolean =>
+    holder?.token != null &&
+    revoked.some((one) => one.name === name && one.holder?.token === holder.token)
+  return {
+    ...report,
+    locks: report.locks.map((one) => (isRevoked(one) ? { ...one, problem } : one)),
+  }
 }
 
 /** Whether a lock that is not listed is certainly free. */

@@ -2,6 +2,7 @@ import type { StoredSchedulePage, VerdictProblem } from '@nodosum/admin'
 import type { ScheduleReport } from '@nodosum/admin/internal'
 import { list, plural } from '../format/names.ts'
 import { age, count, text } from '../format/quantities.ts'
+import { queueName } from './jobs.ts'
 
 export type Schedule = ScheduleReport['schedules'][number] & { readonly isStuck?: boolean }
 
@@ -126,7 +127,7 @@ function findings(report: ScheduleReport, stored: ShownSchedules | null): Lead {
   })
   const inStore = listed.flatMap((schedule) => {
     const problem = storedProblemOf(schedule, atMs, report.paused)
-    return problem === null ? [] : `${schedule.id} ${problem}`
+    return problem === null ? [] : `${schedule.id} of ${queueName(schedule)} ${problem}`
   })
   const problems = [...inCode, ...inStore]
   const all = plural(schedules.length, 'schedule')

@@ -3,8 +3,12 @@ import { membersOf, statesByWeight } from '../cluster/members.ts'
 import { plural } from '../format/names.ts'
 
 /** The tab title, with the state first so that a narrow tab still shows it: `1 node failed, shop`. */
-export function tabTitle(report: Pick<ClusterReport, 'cluster' | 'nodes' | 'verdict'>): string {
+export function tabTitle(
+  report: Pick<ClusterReport, 'cluster' | 'nodes' | 'verdict'>,
+  isStale = false,
+): string {
   const { cluster, verdict } = report
+  if (isStale) return `no current report, ${cluster}`
   const { headline, problems } = verdict
   if (verdict.level === 'well' && problems.length === 0 && !headline.endsWith('unknown'))
     return `healthy, ${cluster}`

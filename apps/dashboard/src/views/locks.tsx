@@ -11,7 +11,9 @@ import {
   isSingleton,
   type Lock,
   locksLead,
+  storedName,
   waitersSummary,
+  withRevoked,
 } from '../summaries/locks.ts'
 import { LockBackend } from './locks/lock-backend.tsx'
 import { LockTable } from './locks/lock-table.tsx'
@@ -23,8 +25,9 @@ const pollIntervalMs = 3_000
 /** The locks and singletons, and the voters or the database that grant them. */
 export function LocksView({ report: { nodes }, query, mayOperate }: ViewProps) {
   const [revoking, setRevoking] = useState<Lock | null>(null)
+  const [revoked, setRevoked] = useState<readonly Lock[]>([])
   const search = query.get('search') ?? ''
-  const path = `cluster/locks?${new URLSearchParams({ search })}`
+  const path = `cluster/locks?${new URLSearchParams({ search: storedName(search) })}`
   const polled = usePolled<LockReport>(path, pollIntervalMs)
   const { data, error } = polled
   const lead = data === null || error !== null ? null : locksLead(data, search)
@@ -56,11 +59,22 @@ export function LocksView({ report: { nodes }, query, mayOperate }: ViewProps) {
       {data !== null && (
         <div class={error === null ? undefined : 'is-old'}>
           <LockBackend report={data} />
-          <LockSections report={data} nodes={nodes} onRevoke={mayOperate ? setRevoking : null} />
+          <LockSections
+            report={withRevoked(data, revoked)}
+            nodes={nodes}
+            onRevoke={mayOperate ? setRevoking : null}
+          />
         </div>
       )}
       {revoking !== null && (
-        <RevokeLock lock={revoking} onRevoked={polled.reload} onClose={() => setRevoking(null)} />
+        <RevokeLock
+          lock={revoking}
+          onRevoked={() => {
+            setRevoked([...revoked, revoking])
+            polled.reload()
+          }}
+          onClose={() => setRevoking(null)}
+        />
       )}
     </>
   )

@@ -1,6 +1,7 @@
 import type { FunctionComponent } from 'preact'
 import { JobsView } from './jobs.tsx'
 import { LocksView } from './locks.tsx'
+import { MethodsView } from './methods.tsx'
 import { SchedulesView } from './schedules.tsx'
 import type { ViewProps } from './view.tsx'
 
@@ -12,6 +13,7 @@ interface View {
 }
 
 export const views: readonly View[] = [
+  { id: 'methods', title: 'Methods', Component: MethodsView },
   { id: 'jobs', title: 'Jobs', Component: JobsView },
   { id: 'schedules', title: 'Schedules', Component: SchedulesView },
   { id: 'locks', title: 'Locks', Component: LocksView },

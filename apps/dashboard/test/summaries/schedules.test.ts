@@ -53,10 +53,10 @@ const acme: StoredSchedule = {
 const run = { messageId: 'a', plannedMs: atMs }
 
 it.each<[string, Partial<StoredSchedule>]>([
-  ['acme failed its last run', { lastRun: { ...run, state: 'dead' } }],
-  ['acme has a run that is failing', { lastRun: { ...run, state: 'retrying' } }],
-  ['acme is 5\u00a0min overdue', { nextMs: atMs - 300_000 }],
-  ['acme cannot run, because its queue is paused', { method: 'welcome' }],
+  ['acme of mail/digest failed its last run', { lastRun: { ...run, state: 'dead' } }],
+  ['acme of mail/digest has a run that is failing', { lastRun: { ...run, state: 'retrying' } }],
+  ['acme of mail/digest is 5\u00a0min overdue', { nextMs: atMs - 300_000 }],
+  ['acme of mail/welcome cannot run, because its queue is paused', { method: 'welcome' }],
   ['Paused: acme', { method: 'welcome', isPaused: true }],
   ['The outcome of the last run is unknown', { lastRun: { ...run, state: 'unknown' } }],
   ['no last run has failed. The only stored schedule is included.', {}],

@@ -35,6 +35,7 @@ import { healthRoutes } from './routes/health-routes.ts'
 import { jobRoutes } from './routes/job-routes.ts'
 import { keyRoutes } from './routes/key-routes.ts'
 import { lockRoutes } from './routes/lock-routes.ts'
+import { methodRoutes } from './routes/method-routes.ts'
 import { queueRoutes } from './routes/queue-routes.ts'
 import { scheduleRoutes } from './routes/schedule-routes.ts'
 import { sessionRoutes } from './routes/session-routes.ts'
@@ -100,6 +101,7 @@ export function httpApi(dependencies: HttpApiDependencies): CallHandler {
     ...deadLetterRoutes(service),
     ...keyRoutes(service),
     ...lockRoutes(service),
+    ...methodRoutes(service),
     ...voterRoutes(service),
     ...sessionRoutes(access, service.signOuts),
   ]

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import type { ClusterEvent, ClusterReport, History, NodeRow } from '../core/cluster-report.ts'
+import type { EndedNode } from '../core/ended-node.ts'
 import type { NodeLocks, PendingRequests } from '../ports.ts'
 
 const count = z.number()
@@ -101,6 +102,18 @@ export const nodeRow: z.ZodType<NodeRow> = z.object({
 })
 
 export const nodeRows: z.ZodType<ClusterReport['nodes']> = z.record(z.string(), nodeRow)
+
+export const endedNode: z.ZodType<EndedNode> = z.object({
+  isFinal: z.boolean().describe('It made its last report while closing'),
+  startedAtMs: at,
+  figuresAtMs: at,
+  version: z.string().nullable(),
+  room,
+  applications: z.record(
+    z.string(),
+    z.object({ received: count, running: count, inFlight: count }),
+  ),
+})
 
 export const pendingRequests: z.ZodType<PendingRequests> = z.record(
   z.string(),
@@ -233,6 +246,10 @@ export const clusterReport: z.ZodType<ClusterReport> = z.object({
       waiting: count,
       failed: count,
       budgetUsed: z.number(),
+      unbudgeted: z
+        .object({ requests: count, failures: count })
+        .optional()
+        .describe('Of the nodes that have failures, but too few requests for a budget'),
     }),
   ),
   topics: z
@@ -268,6 +285,7 @@ export const clusterReport: z.ZodType<ClusterReport> = z.object({
     p99Ms: z.number().nullable(),
     busiest: share,
     busiestNode: z.string().nullable(),
+    revision: count.optional().describe('Changes when late samples have changed the history'),
   }),
 })
 

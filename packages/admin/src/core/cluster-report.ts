@@ -1,6 +1,7 @@
 import type { HealthCheck } from '@nodosum/kernel'
 import type { HubRow } from './hub-report.ts'
 import type {
+  ApplicationReport,
   DrainProgress,
   LinkReport,
   MemberState,
@@ -64,7 +65,7 @@ export interface Verdict {
 export interface VerdictProblem {
   /** The same in every report while the problem lasts. */
   readonly id: string
-  /** The name of its health check, or `members`, `outcomes` or `stats` if only the cluster view shows it. */
+  /** The name of its health check, or `members`, `methods`, `outcomes` or `stats` if only the cluster view shows it. */
   readonly check: string
   readonly severity: 'minor' | 'major' | 'critical'
   readonly title: string
@@ -90,7 +91,7 @@ export interface Advice {
 /** One node, as the dashboard shows it. */
 export interface NodeRow extends ProcessFacts {
   readonly state: MemberState
-  /** When the node entered this state, as far as the queried node knows. */
+  /** When the node entered this state, as far as the queried node knows. For an `alive` one, when it started. */
   readonly sinceMs: number
   readonly address: string
   readonly tags: Readonly<Record<string, string>>
@@ -160,6 +161,8 @@ export interface ApplicationRow {
   readonly waiting: number
   readonly failed: number
   readonly budgetUsed: number
+  /** The requests of the nodes that have failures, but too few requests for a budget. */
+  readonly unbudgeted?: ApplicationReport['unbudgeted']
 }
 
 /** The connection from one node to another, as the dashboard shows it. */
@@ -187,6 +190,8 @@ export interface Signals {
   /** Event loop utilization of the busiest node, from 0 to 1. */
   readonly busiest: number
   readonly busiestNode: string | null
+  /** Changes when samples for earlier seconds have arrived late. Read the history again then. */
+  readonly revision?: number | undefined
 }
 
 /** Recent `Signals`, as columns. */

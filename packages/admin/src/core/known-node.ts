@@ -1,7 +1,7 @@
 import { ownValue } from '@nodosum/kernel/internal'
 import type { LinkRow } from './cluster-report.ts'
 import type { HubRow } from './hub-report.ts'
-import { quantileMs, sumBuckets } from './latency.ts'
+import { quantileMs, slowestMsOf, sumBuckets } from './latency.ts'
 import { isPoorLink } from './link-history.ts'
 import type { LinkReport, NodeReport } from './node-report.ts'
 import { isProcessOf, isRecent } from './process-history.ts'
@@ -63,7 +63,7 @@ export class KnownNode {
 
   get p99Ms(): number | null {
     const counts = sumBuckets(this.#rows.map(([, row]) => latencyOf(row)))
-    return quantileMs(counts, this.report?.latencyBoundsMs ?? [], 0.99)
+    return quantileMs(counts, this.report?.latencyBoundsMs ?? [], 0.99, slowestMsOf(this.report))
   }
 
   /** Undefined for a node without the option `hubs`. */

@@ -21,6 +21,7 @@ export function applicationReport(snapshot: ApplicationSnapshot): ApplicationRep
   // Other refused messages are not failures: `trySend` reports backpressure in the same way.
   const { sent, delivered, notStored } = messages
   const rejected = notStored + Object.values(codes).reduce((sum, count) => sum + count, 0)
+  const { burn, failures, requests: counted } = snapshot.errorBudget
   const waiting = sent - delivered - messages.rejected - messages.expired - messages.unknown
   return {
     accepted: sent + answered + expired + unknown + rejected + requests.pending,
@@ -33,7 +34,8 @@ export function applicationReport(snapshot: ApplicationSnapshot): ApplicationRep
     handlerErrors,
     running: snapshot.requestsRunning + snapshot.messagesRunning,
     waiting: snapshot.requestsWaiting,
-    budgetUsed: snapshot.errorBudget.burn,
+    budgetUsed: burn,
+    ...(burn === 0 && failures > 0 && { unbudgeted: { requests: counted, failures } }),
     messages: sent + notStored,
     answered,
     failed: expired + unknown + rejected + handlerErrors,

@@ -7,7 +7,7 @@ import type {
   RunningRow,
 } from './cluster-report.ts'
 import type { DepartedProcess, KnownNode } from './known-node.ts'
-import { quantileMs, sumBuckets } from './latency.ts'
+import { quantileMs, slowestMsOf, sumBuckets } from './latency.ts'
 import {
   isDisposed,
   isPresent,
@@ -15,7 +15,7 @@ import {
   type NodeReport,
   type ProcessFacts,
   type SlowRequest,
-  slowestMax,
+  slowestAmong,
 } from './node-report.ts'
 import { isRecent } from './process-history.ts'
 import { sumOf } from './samples.ts'
@@ -209,6 +209,7 @@ function applicationsOf(
     failedEarlier.set(name, (failedEarlier.get(name) ?? 0) + failed)
     if (failed > 0) names.add(name)
   }
+  const slowestMs = Math.max(0, ...answering.map(([, { report }]) => slowestMsOf(report)))
   const rows = [...names].toSorted().map((name) => {
     const nodes = present.filter(({ applications }) => applications.includes(name))
     const rates = answering.flatMap(([, known]) => known.ratesOf(name) ?? [])
@@ -217,14 +218,17 @@ function applicationsOf(
     )
     const buckets = sumBuckets(rates.map(({ latency }) => latency))
     const boundsMs = answering[0]?.[1].report?.latencyBoundsMs ?? []
+    const few = reports.flatMap(({ unbudgeted }) => unbudgeted ?? [])
+    const unbudgeted = { requests: sumOf(few, 'requests'), failures: sumOf(few, 'failures') }
     const row: ApplicationRow = {
       nodes: nodes.map(({ nodeId }) => nodeId),
       requestsPerS: sumOf(rates, 'requestsPerS'),
       messagesPerS: sumOf(rates, 'messagesPerS'),
-      p99Ms: quantileMs(buckets, boundsMs, 0.99),
+      p99Ms: quantileMs(buckets, boundsMs, 0.99, slowestMs),
       waiting: sumOf(reports, 'waiting'),
       failed: sumOf(reports, 'failed') + (failedEarlier.get(name) ?? 0),
       budgetUsed: Math.max(0, ...reports.map(({ budgetUsed }) => budgetUsed)),
+      ...(few.length > 0 && { unbudgeted }),
     }
     return [name, row] as const
   })
@@ -284,7 +288,7 @@ function slowestOf({ departed, atMs }: MergeInput, answering: Answering): readon
     .flatMap(({ report }) => report.slowest)
     .filter(({ endedAtMs }) => isRecent(endedAtMs, atMs))
   const all = [...answering.flatMap(([, { report }]) => report?.slowest ?? []), ...earlier]
-  return all.toSorted((a, b) => b.tookMs - a.tookMs).slice(0, slowestMax)
+  return slowestAmong(all)
 }
 
 function runningOf(answering: Answering): readonly RunningRow[] {

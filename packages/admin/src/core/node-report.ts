@@ -127,6 +127,8 @@ export interface ApplicationReport {
   readonly waiting: number
   /** Fraction of the error budget used; 1 means exhausted. */
   readonly budgetUsed: number
+  /** Set if requests have failed in the budget's window, but `budgetUsed` is 0 because there were too few. */
+  readonly unbudgeted?: { readonly requests: number; readonly failures: number } | undefined
   /** The number of one-way messages included in `accepted`. */
   readonly messages: number
   /** Requests sent by this node that got a reply. Those that ended without one count as `failed`. */
@@ -155,6 +157,16 @@ export interface LinkReport {
 
 /** The number of slow requests in a report. */
 export const slowestMax = 20
+const slowestPerMethodMax = 3
+
+/** Keeps the slowest few of each method, so that one which is always slow hides no other. */
+export function slowestAmong(requests: readonly SlowRequest[]): readonly SlowRequest[] {
+  const slowestFirst = (a: SlowRequest, b: SlowRequest): number => b.tookMs - a.tookMs
+  return [...Map.groupBy(requests, ({ what }) => what).values()]
+    .flatMap((own) => own.sort(slowestFirst).slice(0, slowestPerMethodMax))
+    .sort(slowestFirst)
+    .slice(0, slowestMax)
+}
 
 /** One of the slowest recent requests. */
 export interface SlowRequest {

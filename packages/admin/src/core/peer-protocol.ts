@@ -1,5 +1,6 @@
 import type { ClusterEvent } from './cluster-report.ts'
 import type { DeadLetterOperation } from './dead-letter.ts'
+import type { MethodReport } from './method-report.ts'
 import type { LinkReport, NodeReport } from './node-report.ts'
 import type { HeldHistory, HistoryCursor, HistoryDelta } from './process-history.ts'
 import type { PackedSamples } from './sample-ring.ts'
@@ -19,6 +20,7 @@ export type PeerRequest =
   | HistoryRequest
   | { readonly get: 'details'; readonly part: string }
   | { readonly get: 'gossip-keys' }
+  | { readonly get: 'handler-errors' }
   | { readonly get: 'payload-access' }
   | { readonly get: 'sign-outs'; readonly known: unknown }
   | { readonly get: 'job-data'; readonly messageId: string }
@@ -59,6 +61,7 @@ export interface ReportRequest {
   readonly eventsAfter: number
   /** Whether to include links, which make up most of the response in a large cluster. */
   readonly links: boolean
+  readonly methods?: boolean
   /** Ids of failed nodes for which the requester still needs the last report. */
   readonly lastOf: readonly string[]
 }
@@ -67,6 +70,8 @@ export interface ReportResponse {
   readonly report: NodeReport
   /** By peer; null if not requested. */
   readonly links: Readonly<Record<string, LinkReport>> | null
+  /** Absent if not requested, and from a node that does not measure them. */
+  readonly methods?: readonly MethodReport[] | undefined
   readonly samples: PackedSamples | null
   readonly events: readonly ClusterEvent[]
   readonly lastEvent: number
@@ -126,6 +131,12 @@ export function isReport(value: unknown): value is NodeReport {
   )
 }
 
+function isMethodReport(value: unknown): value is MethodReport {
+  return (
+    has(value, 'string', 'application') && isObject(value.latest) && Array.isArray(value.counts)
+  )
+}
+
 function isHeldHistory(value: unknown): value is HeldHistory {
   return has(value, 'string', 'nodeId', 'bootId') && has(value, 'number', 'revision')
 }
@@ -141,7 +152,7 @@ function has(
 /** Validates a peer's response. Returns null if it is malformed. */
 export function parseReportResponse(answer: unknown, nodeId: string): ReportResponse | null {
   if (!isObject(answer) || !isObject(answer.report)) return null
-  const { report, links, samples, events, lastEvent, last, held } = answer
+  const { report, links, samples, events, lastEvent, last, held, methods } = answer
   if (report.nodeId !== nodeId || typeof report.bootId !== 'string') return null
   if (!isObject(report.room) || !isObject(report.applications)) return null
   return {
@@ -151,6 +162,7 @@ export function parseReportResponse(answer: unknown, nodeId: string): ReportResp
       isObject(samples) && samples.rows instanceof Uint8Array
         ? (samples as unknown as PackedSamples)
         : null,
+    ...(Array.isArray(methods) && { methods: methods.filter(isMethodReport) }),
     events: Array.isArray(events) ? (events as readonly ClusterEvent[]) : [],
     lastEvent: typeof lastEvent === 'number' ? lastEvent : 0,
     last: Array.isArray(last) ? last.filter(isReport) : [],

@@ -61,7 +61,7 @@ function entryOf(group: readonly Listed[], rows: ClusterReport['nodes']): Verdic
       nodes.length > 1 && {
         ...shared,
         title: `${isAll ? 'All ' : ''}${nodes.length} nodes ${shared.title}`,
-        evidence: '#nodes',
+        evidence: own.evidence ?? '#nodes',
       }),
   }
   const explain = (text: string): string => withProcesses(text, (name) => rows[name])
@@ -119,6 +119,7 @@ function evidenceOf({ check, subject }: MergedProblem): string | undefined {
   const name = encodeURIComponent(subject?.name.toWellFormed() ?? '')
   if (subject?.kind === 'queue') return `#jobs?application=${name}`
   if (subject?.kind === 'lock') return `#locks?search=${name}`
+  if (check === 'handlers' && subject?.kind === 'application') return `#methods?application=${name}`
   if (subject?.kind === 'schedule') return '#schedules'
   return evidenceByCheck.get(check)
 }

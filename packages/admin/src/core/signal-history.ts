@@ -1,6 +1,6 @@
 import type { History, Signals } from './cluster-report.ts'
 import type { DeliveryIncident } from './delivery-incidents.ts'
-import { quantileMs } from './latency.ts'
+import { type LatencyScale, quantileMs, slowestMsOf } from './latency.ts'
 import { retainedS } from './sample-ring.ts'
 import { columnOf, latencyOf } from './samples.ts'
 
@@ -10,6 +10,7 @@ interface Second {
   failed: number
   resent: number
   unknown: number
+  slowestMs: number
   busiest: number
   busiestNode: string | null
   readonly latency: number[]
@@ -19,11 +20,15 @@ interface Second {
 export class SignalHistory {
   readonly #seconds = new Map<number, Second>()
   #boundsMs: readonly number[] = []
+  #reportedSecond = Number.NEGATIVE_INFINITY
+  #revision = 0
 
   /** Adds one node's sample. The caller must not add the same sample twice. */
-  add(nodeId: string, second: number, row: Float32Array, boundsMs: readonly number[]): void {
-    this.#boundsMs = boundsMs
+  add(report: LatencyScale & { readonly nodeId: string }, second: number, row: Float32Array): void {
+    this.#boundsMs = report.latencyBoundsMs
+    if (second <= this.#reportedSecond) this.#revision += 1
     const sum = this.#secondAt(second)
+    sum.slowestMs = Math.max(sum.slowestMs, slowestMsOf(report))
     sum.answered += columnOf(row, 'answered')
     sum.failed += columnOf(row, 'failed')
     sum.resent += columnOf(row, 'resent')
@@ -31,18 +36,24 @@ export class SignalHistory {
     const busy = columnOf(row, 'busy')
     if (busy >= sum.busiest) {
       sum.busiest = busy
-      sum.busiestNode = nodeId
+      sum.busiestNode = report.nodeId
     }
     for (const [bucket, count] of latencyOf(row).entries()) {
       sum.latency[bucket] = (sum.latency[bucket] ?? 0) + count
     }
   }
 
+  /** Like `at`, for a report. A client that has appended earlier seconds learns whether those have changed. */
+  latest(second: number): Signals {
+    this.#reportedSecond = second
+    return { ...this.at(second), ...(this.#revision > 0 && { revision: this.#revision }) }
+  }
+
   /** Returns the stats for one second; zeros if there is no sample. */
   at(second: number): Signals {
     const sum = this.#seconds.get(second)
     const within = (share: number): number | null =>
-      quantileMs(sum?.latency ?? [], this.#boundsMs, share)
+      quantileMs(sum?.latency ?? [], this.#boundsMs, share, sum?.slowestMs)
     return {
       atMs: (second + 1) * 1_000,
       answeredPerS: sum?.answered ?? 0,
@@ -89,6 +100,7 @@ export class SignalHistory {
       failed: 0,
       resent: 0,
       unknown: 0,
+      slowestMs: 0,
       busiest: 0,
       busiestNode: null,
       latency: [],

@@ -1,3 +1,4 @@
+import type { MethodTable } from './cluster-methods.ts'
 import type { Advice, ClusterReport, NodeRow, VerdictProblem } from './cluster-report.ts'
 import type { DeliveryIncident, Failure } from './delivery-incidents.ts'
 import { isPresent } from './node-report.ts'
@@ -11,6 +12,7 @@ export interface Evidence extends Omit<ClusterReport, 'verdict'> {
   readonly failures: readonly Failure[]
   /** The failed members that `nodes` omits. */
   readonly pastFailures?: readonly PastFailure[]
+  readonly slowMethods?: MethodTable['slow']
   /** When each member last left the cluster. */
   readonly leftAtMs?: ReadonlyMap<string | null, number>
 }

@@ -1,6 +1,7 @@
 import { formatList, formatPercent, pluralize } from './format.ts'
 import { failed, recovered, unknownOutcomes } from './loss-rules.ts'
 import { crashLoopTitle, explainsFailures, mergeProblems, splitTitle } from './merge-problems.ts'
+import { slowMethod } from './method-rules.ts'
 import { busy, draining, memory, silent, suspected } from './node-rules.ts'
 import { healthEntry } from './problem-list.ts'
 import {
@@ -146,6 +147,7 @@ export const verdictRules: readonly VerdictRule[] = [
   disagreement,
   memory,
   busy,
+  slowMethod,
   errorBudget,
   suspected,
   draining,

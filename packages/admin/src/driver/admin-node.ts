@@ -101,6 +101,8 @@ export function createAdminNode(node: AdminNodeDependencies): AdminNode {
     quorum: node.quorum,
     figures: () => readStats(node),
     applicationStats: () => applicationReports(userApplications(messaging)),
+    methodHistories: () =>
+      messaging.methodHistories().filter(({ application }) => !application.startsWith('nodosum.')),
     localJobs: () => countLocalJobs(jobs),
     details: (part) => readDetails(node, part),
     ask: async (peer, request, options) =>

@@ -35,6 +35,7 @@ import { ClusterWatch } from './cluster-watch.ts'
 import { DeadLetterService } from './dead-letter-service.ts'
 import type { Deadline } from './deadline.ts'
 import { forwardedRecord, onBehalfOf } from './forwarded-actions.ts'
+import { localHandlerErrors } from './handler-errors.ts'
 import { readLocalJobData } from './job-data.ts'
 import { NodeRecorder, type NodeRecorderDependencies } from './node-recorder.ts'
 import { SignOuts } from './sign-outs.ts'
@@ -244,6 +245,10 @@ export class AdminService {
       if (request.get === 'canary') return localCanaryCounts(node, request.watch)
       if (request.get === 'sign-outs') return this.signOuts.merge(request.known)
       if (request.get === 'gossip-keys') return node.gossipKeys.list()
+      if (request.get === 'handler-errors') {
+        const { showsPayloads } = this.calls
+        return localHandlerErrors(node, this.scheduler, { caller: peer, showsPayloads })
+      }
       if (request.get === 'payload-access') return { isEnabled: this.calls.showsPayloads }
       if (request.get === 'job-data')
         return readLocalJobData(node, String(request.messageId), this.calls.showsPayloads, peer)

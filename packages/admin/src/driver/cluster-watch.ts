@@ -1,8 +1,10 @@
 import { isNodosumError, type Logger, type Scheduler, type TimerHandle } from '@nodosum/kernel'
 import { errorFields, within } from '@nodosum/kernel/internal'
+import type { ClusterMethods } from '../core/cluster-methods.ts'
 import type { ClusterEvent, ClusterReport, History } from '../core/cluster-report.ts'
 import { createMovedEvents, findFailures } from '../core/delivery-incidents.ts'
-import { type KnownNode, KnownProcesses } from '../core/known-node.ts'
+import { type EndedNode, endedNode } from '../core/ended-node.ts'
+import { type DepartedProcess, type KnownNode, KnownProcesses } from '../core/known-node.ts'
 import { type MergeInput, mergeReports } from '../core/merge-reports.ts'
 import { isPresent, type NodeReport } from '../core/node-report.ts'
 import { findPastFailures } from '../core/past-failures.ts'
@@ -20,6 +22,7 @@ import { unpackSamples } from '../core/sample-ring.ts'
 import { SignalHistory } from '../core/signal-history.ts'
 import { startingVerdict, verdictOf } from '../core/verdict.ts'
 import type { AdminMember, AdminNode, AdminSource } from '../ports.ts'
+import { MethodWatch } from './method-watch.ts'
 import type { NodeRecorder } from './node-recorder.ts'
 import { Timeline } from './timeline.ts'
 
@@ -66,6 +69,8 @@ export class ClusterWatch {
   readonly #overdue = new Set<string>()
   #sinceMs = new Map<string, { readonly state: string; readonly sinceMs: number }>()
   #signals = new SignalHistory()
+  #departed: readonly DepartedProcess[] = []
+  #methods = new MethodWatch()
   #timeline = new Timeline()
   #timer: TimerHandle | null = null
   #idleSinceMs = 0
@@ -101,6 +106,17 @@ export class ClusterWatch {
   async history(): Promise<History> {
     if (this.#known.size === 0) await this.report()
     return this.#signals.history(this.#shownSecond)
+  }
+
+  /** Null unless that node has ended in the last 15 minutes, and a peer has kept its report. */
+  async ended(nodeId: string): Promise<EndedNode | null> {
+    await this.report()
+    return endedNode(this.#departed, nodeId)
+  }
+
+  async methods(filter: Parameters<MethodWatch['read']>[0]): Promise<ClusterMethods> {
+    await this.report()
+    return this.#methods.read(filter)
   }
 
   /** All known events, newest first. */
@@ -141,6 +157,8 @@ export class ClusterWatch {
     this.#held.clear()
     this.#sinceMs = new Map()
     this.#signals = new SignalHistory()
+    this.#departed = []
+    this.#methods = new MethodWatch()
     this.#timeline = new Timeline()
     this.#overdue.clear()
     this.#latest = null
@@ -178,11 +196,12 @@ export class ClusterWatch {
     const links =
       present.length <= linksEveryPollNodesMax || nowMs - this.#linksAtMs >= linksEveryMs
     if (links) this.#linksAtMs = nowMs
+    const methods = this.#methods.takeTurn(present.length, nowMs)
     this.#held.clear()
     this.#denied.clear()
     this.#withoutAdmin.clear()
     const answers = present.map(async ({ nodeId }) => {
-      const response = this.#fetchReport(node, nodeId, { links, lastOf })
+      const response = this.#fetchReport(node, nodeId, { links, lastOf, methods })
       const answer = await (this.#overdue.has(nodeId)
         ? within(this.#deps.scheduler, overdueWaitMs, response)
         : response)
@@ -190,6 +209,8 @@ export class ClusterWatch {
       else this.#storeResponse(nodeId, answer)
     })
     await Promise.all(answers)
+    const nodeIds = present.map(({ nodeId }) => nodeId)
+    this.#methods.update(nodeIds, this.#deps.scheduler.wallMs())
     await this.#fetchHistories(node)
     return silent
   }
@@ -231,7 +252,7 @@ export class ClusterWatch {
   async #fetchReport(
     node: AdminNode,
     nodeId: string,
-    wanted: Pick<ReportRequest, 'links' | 'lastOf'>,
+    wanted: Pick<ReportRequest, 'links' | 'lastOf' | 'methods'>,
   ): Promise<ReportResponse | null> {
     const { bootId = null, samplesAfter = 0, eventsAfter = 0 } = this.#known.get(nodeId) ?? {}
     const request: ReportRequest = { get: 'report', bootId, samplesAfter, eventsAfter, ...wanted }
@@ -254,6 +275,7 @@ export class ClusterWatch {
     const known = this.#processes.open(report.bootId)
     this.#known.set(nodeId, known)
     known.addReport(report)
+    this.#methods.add(answer)
     if (links !== null) known.addLinks(links, report.atMs)
     this.#addHistory(known, report, answer)
     for (const each of last) this.#processes.addCopy(each)
@@ -273,8 +295,7 @@ export class ClusterWatch {
     for (const [second, row] of samples === null ? [] : unpackSamples(samples)) {
       if (second <= known.samplesAfter) continue
       known.addRow(second, row)
-      if (isRecent((second + 1) * 1_000, nowMs))
-        this.#signals.add(report.nodeId, second, row, report.latencyBoundsMs)
+      if (isRecent((second + 1) * 1_000, nowMs)) this.#signals.add(report, second, row)
     }
     this.#timeline.add(events)
   }
@@ -323,6 +344,7 @@ export class ClusterWatch {
     this.#timeline.add(createMovedEvents(events, incidents, atMs))
     const unknownNew = incidents.reduce((sum, { unknown }) => sum + unknown, 0)
     const reports = { known: this.#known, silent, ...this.#collectReports(members, silent, atMs) }
+    this.#departed = reports.departed
     const pastFailures = findPastFailures({
       members,
       last: reports.last,
@@ -347,7 +369,7 @@ export class ClusterWatch {
         withoutAdmin: this.#withoutAdmin,
         ...reports,
       }),
-      signals: this.#signals.at(this.#shownSecond),
+      signals: this.#signals.latest(this.#shownSecond),
     }
     const leaves = events.filter(({ event }) => event === 'member.left')
     const leftAtMs = new Map(leaves.map((one) => [one.node, one.atMs]))
@@ -356,6 +378,7 @@ export class ClusterWatch {
       incidents,
       pastFailures,
       leftAtMs,
+      slowMethods: this.#methods.slow,
       failures: findFailures(events),
     }
     const verdict = node === null ? startingVerdict(by, waitsFor) : verdictOf(evidence)
@@ -370,15 +393,16 @@ export class ClusterWatch {
     }
   }
 
-  /** Determines when each member entered its state. Uses the current time if no event recorded it. */
+  /** Determines when each member entered its state, or started if it is alive. Uses the current time if no event recorded it. */
   #trackStates(members: readonly AdminMember[], atMs: number): ReadonlyMap<string, number> {
     const since = new Map<string, number>()
     for (const { nodeId, state } of members) {
       const before = this.#sinceMs.get(nodeId)
       const known = before?.state === state ? before.sinceMs : this.#timeline.sinceOf(nodeId, state)
+      // A process that has refuted a suspicion has been alive all along.
       const startedAtMs =
         state === 'alive' ? this.#known.get(nodeId)?.report?.startedAtMs : undefined
-      const sinceMs = known ?? startedAtMs ?? atMs
+      const sinceMs = startedAtMs ?? known ?? atMs
       this.#sinceMs.set(nodeId, { state, sinceMs })
       since.set(nodeId, sinceMs)
     }

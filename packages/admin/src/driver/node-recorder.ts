@@ -5,6 +5,7 @@ import { eventText, handlerFailureText } from '../core/event-text.ts'
 import { LinkHistory } from '../core/link-history.ts'
 import { countHeldLocks } from '../core/lock-report.ts'
 import { addressOf } from '../core/merge-reports.ts'
+import { type MethodReport, methodReports } from '../core/method-report.ts'
 import type { LinkReport, NodeReport, OfferedAction } from '../core/node-report.ts'
 import {
   type HistoryPush,
@@ -119,6 +120,7 @@ export class NodeRecorder {
     return {
       report: { ...this.#report(node), ...countHeldLocks(node.quorum?.activity().locks ?? []) },
       links: request.links ? this.#linkReports(node) : null,
+      ...(request.methods && { methods: this.#methodReports(node) }),
       samples: this.#samples && packSamples(this.#samples, samplesAfter, this.#lastSecond),
       events: this.events.after(eventsAfter),
       lastEvent: this.events.last,
@@ -224,6 +226,11 @@ export class NodeRecorder {
       ...(stats.state && { state: stats.state }),
       ...(stats.hubs && { hubs: stats.hubs }),
     }
+  }
+
+  #methodReports(node: AdminNode): readonly MethodReport[] {
+    const { scheduler } = this.#deps
+    return methodReports(node.methodHistories?.() ?? [], scheduler.wallMs() - scheduler.nowMs())
   }
 
   /** This node's links, by peer. */

@@ -141,6 +141,23 @@ const cases: readonly (readonly [rule: string, given: Evidence, says: string])[]
     'is 93 % busy, so its replies are delayed.',
   ],
   [
+    'a method is far slower on one node than on its peers',
+    evidence({
+      slowMethods: [
+        {
+          application: 'shop',
+          method: 'ask',
+          kind: 'request',
+          node: 'b',
+          sinceMs: atMs,
+          medianMs: 3_812,
+          peersMs: 20,
+        },
+      ],
+    }),
+    'takes about 3.8 s for shop/ask, and its peers about 20 ms.',
+  ],
+  [
     'an error budget is exhausted',
     evidence({ applications: { payments: application } }),
     'payments has exhausted its error budget (12 failed requests so far).',

@@ -358,7 +358,10 @@ export class Attempt implements ArrivedJob {
     return signal
   }
 
-  postpone(delayMs: number, terms: Pick<PostponedRun, 'awaitsChildren' | 'pausesGroup'> = {}): never {
+  postpone(
+    delayMs: number,
+    terms: Pick<PostponedRun, 'awaitsChildren' | 'pausesGroup'> = {},
+  ): never {
     if (typeof delayMs !== 'number' || !(delayMs <= yearMs))
       throw invalid(
         `context.postpone(delayMs) takes a number of milliseconds up to a year, not ${described(delayMs)}`,

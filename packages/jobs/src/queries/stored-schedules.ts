@@ -273,7 +273,11 @@ export class StoredSchedules {
     const lastRuns = await lastRunsOf(rows, context)
     return rows.map((row, index) => {
       const template = JSON.parse(row.value) as JobTemplate
-      const [group, lastRun] = [context.parseEnvelope(template.envelope)?.group, lastRuns[index]]
+      const { group, features } = context.parseEnvelope(template.envelope) ?? {}
+      const run = lastRuns[index]
+      const keptUntilMs = (run?.finishedMs ?? 0) + (features?.keepMs ?? 0)
+      const isKept = features?.keepMs && run?.state !== 'dead' && keptUntilMs > context.nowMs
+      const lastRun = run && { ...run, ...(isKept && { isKept }) }
       return {
         ...namesOf(row),
         ...{ cron: null, timeZone: null, everyMs: null, ...JSON.parse(row.timing) },

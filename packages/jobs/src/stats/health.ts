@@ -36,7 +36,10 @@ export function storeHealth(
   // An outage is one problem, although it also fails the housekeeping.
   if (problem?.code !== 'ERR_NODOSUM_STORE_FAILED' || problems[0]?.severity !== 'critical')
     problems.push(...housekeeping)
-  const facts = [`${pending} jobs pending`, `${dead} dead letters`]
+  const facts = [
+    `${pending} ${pending === 1 ? 'job' : 'jobs'} pending`,
+    `${dead} dead ${dead === 1 ? 'letter' : 'letters'}`,
+  ]
   if (restarts > 0) facts.push(`worker thread restarted ${restarts} times`)
   return healthCheck('store', facts.join(', '), problems)
 }

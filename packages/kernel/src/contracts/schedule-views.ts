@@ -71,6 +71,8 @@ export interface StoredSchedule<Payload = unknown> {
         readonly durationMs?: number | undefined
         /** For a dead job: the `reason` of its dead letter. */
         readonly errorCode?: string | undefined
+        /** Set for a completed or cancelled job that is within its method's `keepMs`. */
+        readonly isKept?: true | undefined
       }
     | undefined
 }

@@ -40,13 +40,13 @@ export class Histogram {
     this.#cells = new Float64Array(bounds.length + 2)
   }
 
-  add(value: number): void {
+  add(value: number, count = 1): void {
     const bounds = this.#bounds
     const cells = this.#cells
     let bucket = 0
     while (bucket < bounds.length && value > (bounds[bucket] as number)) bucket += 1
-    cells[bucket] = (cells[bucket] as number) + 1
-    cells[bounds.length + 1] = (cells[bounds.length + 1] as number) + value
+    cells[bucket] = (cells[bucket] as number) + count
+    cells[bounds.length + 1] = (cells[bounds.length + 1] as number) + value * count
   }
 
   snapshot(): HistogramSnapshot {

@@ -1,6 +1,7 @@
 import type { HistogramSnapshot } from '@nodosum/kernel/internal'
 import type { MessageSnapshot } from '../stats/application-traffic.ts'
 import type { DeliveryCounters } from '../stats/delivery-ledger.ts'
+import type { MethodSnapshot } from '../stats/served-method.ts'
 import type { PolicySnapshot } from './application-policy.ts'
 
 /** An accepted message or broadcast that did not reach one receiver, or whose delivery is unknown. */
@@ -28,6 +29,8 @@ export interface ApplicationSnapshot extends PolicySnapshot, Readonly<DeliveryCo
   /** Requests and streams that this node rejected because it would have answered them too late. */
   readonly requestsShed: number
   readonly messages: MessageSnapshot
+  /** The methods that this node serves. */
+  readonly methods: readonly MethodSnapshot[]
   /** The payload size of each sent attempt of a request or streaming call. */
   readonly requestBytes: HistogramSnapshot
   /** Incoming calls that `access.rules` denied, or would have denied without `dryRun`. */

@@ -25,10 +25,13 @@ import type { ApplicationPolicy } from '../policy/application-policy.ts'
 import type { AccessDecision, AccessRules, ArrivedCall } from '../ports.ts'
 import { ApplicationTraffic } from '../stats/application-traffic.ts'
 import { HandlerFailures } from '../stats/handler-failures.ts'
+import { type MethodKind, ServedMethod } from '../stats/served-method.ts'
 import type { Failure } from '../wire/message-frames.ts'
 
 /** Maximum number of methods listed in a `NO_HANDLER` error, so that its message is not truncated. */
 const namesMax = 10
+
+const untypedKeys = { request: Symbol('request'), message: Symbol('message') }
 
 /** Holds one application's handlers on this node, and counts how many are running. */
 export class Handlers {
@@ -66,6 +69,8 @@ export class Handlers {
   /** By method, for messages and streams. Only methods with a handler get here, so the contract bounds it. */
   readonly #pacers = new Map<string | null, HandlerPacer>()
   readonly #streamPacing = new Map<string | null, StreamPacing>()
+  /** By method, and for untyped calls by kind. Callers cannot add to it. */
+  readonly #served = new Map<string | symbol, ServedMethod>()
   readonly #paused = new Set<() => void>()
 
   constructor(policy: ApplicationPolicy, deps: Environment, node: MessageContext['node']) {
@@ -125,6 +130,22 @@ export class Handlers {
     }
     this.#methods = methods
     this.#topics = topics
+    if (this.policy.isControl) return
+    for (const [name, handler] of methods)
+      this.#served.set(name, new ServedMethod(name, kindOf(handler), this.#deps.scheduler))
+  }
+
+  get servedMethods(): readonly ServedMethod[] {
+    return [...this.#served.values()]
+  }
+
+  /** Returns what measures a handler. Internal applications and topics have nothing. */
+  served(method: string | null, kind: 'request' | 'message' = 'request'): ServedMethod | undefined {
+    const known = this.#served.get(method ?? untypedKeys[kind])
+    if (known !== undefined || method !== null || this.policy.isControl) return known
+    const added = new ServedMethod(null, kind, this.#deps.scheduler)
+    this.#served.set(untypedKeys[kind], added)
+    return added
   }
 
   /** @param method the contract method, or null for an untyped call */
@@ -286,6 +307,7 @@ export class Handlers {
     const counters = kind === 'message' ? messages : requests
     counters.handlerErrors += 1
     if (!this.policy.isControl) this.failures.failed(context.method, asksForRetry(error))
+    this.served(context.method, kind === 'message' ? kind : 'request')?.failed(error)
     const declared = this.#methods.get(context.method ?? '')
     const isJob = declared?.kind === 'message' && declared.isJob === true
     this.#deps.logger.warn(
@@ -300,4 +322,9 @@ export class Handlers {
     )
     this.middleware?.report(error, context)
   }
+}
+
+function kindOf(handler: MethodHandler): MethodKind {
+  if (handler.kind === 'message') return handler.isJob === true ? 'job' : 'message'
+  return handler.kind === 'streaming' ? 'stream' : 'request'
 }

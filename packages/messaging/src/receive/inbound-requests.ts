@@ -21,6 +21,7 @@ import type { MethodQueue, QueuedRequest } from '../overload/method-queue.ts'
 import type { HandlerBatch } from '../overload/overdue-handlers.ts'
 import type { IncomingLane } from '../ports.ts'
 import type { PeerChannel } from '../session/peer-channel.ts'
+import type { ServedMethod } from '../stats/served-method.ts'
 import { envelopeBit, HeaderDecoder, plainEnvelope } from '../wire/envelope.ts'
 import { type Failure, messageFrame } from '../wire/message-frames.ts'
 import { Admission } from './admission.ts'
@@ -63,6 +64,8 @@ class InboundRequest implements QueuedRequest, CallEntry {
   readonly #bits: number
   /** Tracks the handler's outgoing calls. */
   #caller: CallingHandler | null = null
+  #served: ServedMethod | undefined
+  #startedMs = 0
 
   constructor(
     lane: InboundRequests,
@@ -123,6 +126,8 @@ class InboundRequest implements QueuedRequest, CallEntry {
       this.#fail(refusal('ERR_NODOSUM_PAYLOAD_INVALID', (error as Error).message))
       return false
     }
+    this.#served = this.#lane.handlers.served(this.context.method)
+    this.#startedMs = this.#served?.started() ?? 0
     let result: unknown
     try {
       const { tracing } = this.#lane.deps
@@ -165,6 +170,7 @@ class InboundRequest implements QueuedRequest, CallEntry {
   }
 
   #reply(value: unknown): void {
+    this.#served?.ended(this.#startedMs)
     const { channel, handlers, limit } = this.#lane
     try {
       const { bytes, cbor } = handlers.codec.encode(value, 'reply')
@@ -175,6 +181,7 @@ class InboundRequest implements QueuedRequest, CallEntry {
         return this.#replyLater({ bytes, cbor })
       this.#lane.reply(this.sequence, cbor, bytes)
     } catch (error) {
+      this.#served?.failed(error)
       handlers.middleware?.report(error, this.context)
       // The handler has run, so report a handler failure, not a rejection.
       return this.#fail(handlerFailure(error))
@@ -184,6 +191,7 @@ class InboundRequest implements QueuedRequest, CallEntry {
 
   #threw(error: unknown): void {
     this.hasThrown = true
+    this.#served?.ended(this.#startedMs)
     const { deps, handlers } = this.#lane
     const { codec, messageBytesMax } = deps
     handlers.failed('request', this.context, error)

@@ -10,6 +10,7 @@ import type { Environment } from '../environment/environment.ts'
 import { type HandlerPacer, untimed } from '../overload/handler-pacer.ts'
 import type { IncomingLane, Session } from '../ports.ts'
 import type { CountOutcome } from '../stats/canary-counters.ts'
+import type { ServedMethod } from '../stats/served-method.ts'
 import { type Envelope, envelopeBit } from '../wire/envelope.ts'
 import type { Failure } from '../wire/message-frames.ts'
 import { Admission } from './admission.ts'
@@ -111,6 +112,8 @@ export class MessageRunner {
     const pacer = loop.isSampling ? handlers.pacer(envelope.method) : null
     const startedMs = pacer === null ? untimed : pacer.startTime()
     const count = this.#beginCount(envelope.method)
+    const served = handlers.served(envelope.method, 'message')
+    const servedMs = served?.started() ?? 0
     turn.begin()
     let result: unknown
     try {
@@ -122,6 +125,7 @@ export class MessageRunner {
         result = runTraced(tracing, traced, caller, run, payload, context)
       }
     } catch (error) {
+      served?.ended(servedMs)
       count?.(codeOf(error))
       handlers.failed('message', context, error)
       delivery.failed({ sequence, next: null, bits, bytes, context }, error, arrival)
@@ -130,10 +134,11 @@ export class MessageRunner {
     pauses.returned(bytes)
     if (count !== null) countResult(count, result)
     if (isThenable(result)) {
-      const call = { sequence, next: null, bits, bytes, context }
+      const call = { sequence, next: null, bits, bytes, context, served, servedMs }
       this.#wait(call, delivery, result, pacer, startedMs, caller)
       if (handlers.messagesAreFull && !delivery.hasOwnSlot(arrival)) pauses.filled()
     } else {
+      served?.ended(servedMs)
       pacer?.returned(startedMs)
       if ((bits & envelopeBit.confirmHandled) !== 0) delivery.handled(sequence)
     }
@@ -160,7 +165,7 @@ export class MessageRunner {
   }
 
   #wait(
-    call: RunningMessage,
+    call: RunningMessage & { readonly served: ServedMethod | undefined; readonly servedMs: number },
     delivery: Delivery,
     result: PromiseLike<unknown>,
     known: HandlerPacer | null,
@@ -181,10 +186,12 @@ export class MessageRunner {
     }
     result.then(
       () => {
+        call.served?.ended(call.servedMs)
         if ((call.bits & envelopeBit.confirmHandled) !== 0) delivery.handled(call.sequence)
         finished()
       },
       (error: unknown) => {
+        call.served?.ended(call.servedMs)
         handlers.failed('message', call.context, error)
         delivery.failed(call, error, null)
         finished()

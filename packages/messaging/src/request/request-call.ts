@@ -380,7 +380,7 @@ class Request implements AttemptOwner, Waiting {
     const { policy } = this.#handlers
     policy.requestEnded(error, this.beganMs, nowMs, this.#call.contract?.isManual)
     const tookMs = nowMs - this.beganMs
-    if (policy.slowest.takes(tookMs, nowMs)) this.#noteSlow(tookMs, error)
+    if (policy.slowest.takes(this.method, tookMs, nowMs)) this.#noteSlow(tookMs, error)
   }
 
   /** Defers the last attempt's outcome until the contract has validated its reply or declared error. */

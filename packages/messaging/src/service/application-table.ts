@@ -12,6 +12,7 @@ import type { ApplicationSnapshot } from '../policy/application-snapshot.ts'
 import { Handlers } from '../receive/handlers.ts'
 import { stateChannelPrefix } from '../routing/state-port.ts'
 import { inFlight } from '../stats/delivery-ledger.ts'
+import type { MethodHistory } from '../stats/served-method.ts'
 import { idempotencyApplication } from '../wire/key-messages.ts'
 import { topicsApplication } from '../wire/topic-frames.ts'
 import { jobsApplication } from './jobs-port.ts'
@@ -140,12 +141,20 @@ export class ApplicationTable {
         requestsWaiting: requests.waiting,
         requestsShed: handlers.shedding.count,
         messages: traffic.messageSnapshot(),
+        methods: handlers.servedMethods.map((one) => one.snapshot()),
         requestBytes: traffic.requestBytes.snapshot(),
         denied: { ...handlers.denied },
         ...policy.snapshot(),
       })
     }
     return Object.fromEntries(all)
+  }
+
+  methodHistories(): (MethodHistory & { readonly application: string })[] {
+    return [...this.#applications.values()].flatMap(
+      ({ handlers: { application, servedMethods } }) =>
+        servedMethods.map((one) => ({ application, ...one.history() })),
+    )
   }
 
   health(others: readonly HealthProblem[]): HealthCheck {

@@ -432,6 +432,11 @@ export class MessagingService {
     return this.#links.oldestRequests(application)
   }
 
+  /** Returns the last 15 minutes of each method that this node serves. The error texts are application data. */
+  methodHistories(): ReturnType<ApplicationTable['methodHistories']> {
+    return this.#applications.methodHistories()
+  }
+
   /** Returns the call outcomes since the first call with this watch. Counting stops when the calls do. */
   canaryCounts(watch: CanaryWatch): CanaryCounts {
     return this.#environment.canary.read(watch)

@@ -85,9 +85,13 @@ export class StreamProducer {
         this.abandon(refusal('ERR_NODOSUM_REQUEST_TIMEOUT', "the stream's deadline has passed"))
       })
     }
+    const served = this.#host.handlers.served(this.#context.method)
+    const startedMs = served?.started() ?? 0
     try {
       await this.#produce(body, cbor)
+      served?.ended(startedMs)
     } catch (error) {
+      served?.ended(startedMs)
       this.#endStep()
       await this.#threw(error)
     }

@@ -1,16 +1,20 @@
 import type { MetricsSnapshot } from '../ports.ts'
+import { methodsOf } from './method-metrics.ts'
 import type { Labels, Metric, Sample } from './metric.ts'
 
 const applicationsMax = 64
 const peersMax = 128
 const topicsMax = 128
+const methodsMax = 256
 
 /** Cardinality limits of the labels that grow with the cluster and its applications. */
-export const labelValuesMax: Readonly<Record<'application' | 'peer' | 'topic', number>> = {
-  application: applicationsMax,
-  peer: peersMax,
-  topic: topicsMax,
-}
+export const labelValuesMax: Readonly<Record<'application' | 'peer' | 'topic' | 'method', number>> =
+  {
+    application: applicationsMax,
+    peer: peersMax,
+    topic: topicsMax,
+    method: methodsMax,
+  }
 
 /** The label value of merged series. It cannot clash, as application and node names have no parentheses. */
 export const overflowValue = '(other)'
@@ -44,6 +48,7 @@ export class LabelLimits {
         ...new Set([...Object.keys({ ...applications, ...topics, ...states }), ...queued]),
       ],
       peer: [...new Set(shown.map(({ peer }) => peer))],
+      method: methodsOf({ applications }).map(([one]) => `${one.application}/${one.method}`),
       topic: Object.entries(topics).flatMap(([application, named]) =>
         Object.keys(named).map((topic) => `${application}/${topic}`),
       ),
@@ -77,8 +82,8 @@ export class LabelLimits {
 
   #limited(label: string, text: string, { application }: Labels): string {
     const kept = this.#kept.get(label)
-    // Topics are counted over all contracts, or the two limits would multiply.
-    const value = label === 'topic' ? `${application}/${text}` : text
+    // Topics and methods are counted over all contracts, or the limits would multiply.
+    const value = label === 'topic' || label === 'method' ? `${application}/${text}` : text
     return kept === undefined || kept.has(value) ? text : overflowValue
   }
 }

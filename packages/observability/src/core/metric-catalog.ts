@@ -8,12 +8,14 @@
  * Unless `peerMetrics` is set, a series has the label `peer` only while that peer has a problem, such as an open
  * breaker. With it on each counter, 100 nodes with 10 applications would have 99,000 series for each metric.
  */
+
 import { applicationMetrics } from './application-metrics.ts'
 import { connectionMetrics, relayMetrics } from './connection-metrics.ts'
 import { hubMetrics } from './hub-metrics.ts'
 import { jobMetrics, storeMetrics } from './job-metrics.ts'
 import { LabelLimits } from './label-limits.ts'
 import { membershipMetrics } from './membership-metrics.ts'
+import { methodMetrics } from './method-metrics.ts'
 import { by, type Metric, type Reading, type Sample } from './metric.ts'
 import { peerMetrics } from './peer-metrics.ts'
 import { auditMetrics, healthMetrics, processMetrics } from './process-metrics.ts'
@@ -24,6 +26,7 @@ import { topicMetrics } from './topic-metrics.ts'
 /** All Nodosum metrics. */
 export const metricCatalog: readonly Metric[] = [
   ...applicationMetrics,
+  ...methodMetrics,
   ...peerMetrics,
   ...connectionMetrics,
   ...relayMetrics,

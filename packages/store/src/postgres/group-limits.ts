@@ -86,7 +86,11 @@ export class GroupLimits {
     ...[{ application, key }, nowMs, limit]: Parameters<SharedQueues['heldGroups']>
   ): ReturnType<SharedQueues['heldGroups']> {
     await this.#rates.find()
-    const rows = await this.#queues.run(this.#sql.heldGroups, [application ?? null, key ?? null, limit])
+    const rows = await this.#queues.run(this.#sql.heldGroups, [
+      application ?? null,
+      key ?? null,
+      limit,
+    ])
     return rows.map(({ id, wait_ms: waitMs, paused }) => ({
       id: id as string,
       untilMs: waitMs == null ? null : nowMs + Number(waitMs),

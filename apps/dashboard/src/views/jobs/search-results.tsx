@@ -2,7 +2,7 @@ import type { JobEvents, JobMatches, JobMethods } from '@nodosum/admin'
 import { useEffect } from 'preact/hooks'
 import { list } from '../../format/names.ts'
 import { wasTyped } from '../../live/navigation.ts'
-import { once, usePolled } from '../../live/polled.ts'
+import { usePolled } from '../../live/polled.ts'
 import { useRowLimit } from '../../parts/row-limit.tsx'
 import { Section } from '../../parts/section.tsx'
 import { withQuery } from '../../parts/url-query.ts'
@@ -16,7 +16,9 @@ import { jobsHash } from './jobs-hash.ts'
 
 const sectionId = 'job-search'
 const eventsIntervalMs = 2_000
-const eventsPauseFactor = 10
+/** Each search is audited, and may look up hundreds of methods. */
+const jobsIntervalMs = 10_000
+const pauseFactor = 10
 
 interface SearchResultsProps {
   readonly text: string
@@ -29,12 +31,13 @@ export function SearchResults({ text, methods, view }: SearchResultsProps) {
   const { query } = view
   const polled = usePolled<JobMatches>(
     withQuery('job-search', { id: text, related: 'true', previews: 'true' }),
-    once,
+    jobsIntervalMs,
+    pauseFactor,
   )
   const polledEvents = usePolled<JobEvents>(
     view.canViewPayloads ? withQuery('job-events', { id: text }) : null,
     eventsIntervalMs,
-    eventsPauseFactor,
+    pauseFactor,
   )
   const { events = [] } = polledEvents.data ?? {}
   const isComplete = polled.data !== null && (polledEvents.data !== null || !view.canViewPayloads)
@@ -64,7 +67,7 @@ export function SearchResults({ text, methods, view }: SearchResultsProps) {
   const { shown, more } = useRowLimit(lists)
   useEffect(() => {
     if (!wasTyped()) document.getElementById(sectionId)?.scrollIntoView({ block: 'nearest' })
-  }, [polled.data])
+  }, [text, polled.data === null])
   const pending =
     (polled.error ?? polledEvents.error) === null ? 'Searching…' : 'The search failed.'
   const notices = [missingNotice(missing), isRestricted && restrictedNotice]

@@ -7,7 +7,7 @@ import { usePolled } from '../../live/polled.ts'
 import { useRowLimit } from '../../parts/row-limit.tsx'
 import { withQuery } from '../../parts/url-query.ts'
 import { waitCauses } from '../../summaries/wait-causes.ts'
-import { HeldGroups } from './held-groups.tsx'
+import { HeldGroups, useHolds } from './held-groups.tsx'
 import { jobsHash } from './jobs-hash.ts'
 
 const shownMax = 6
@@ -31,7 +31,15 @@ export function WhyWaiting({ overview, filter, changes, canViewPayloads }: WhyWa
     .filter(({ counts, limits }) => counts?.waiting && limits !== undefined)
     .sort((one, other) => (other.counts?.waiting ?? 0) - (one.counts?.waiting ?? 0))
   const { shown, more } = useRowLimit(waiting, shownMax)
+  const holds = useHolds(
+    filter,
+    waiting.some(({ heldBy }) => heldBy?.group),
+  )
+  const held = <HeldGroups application={filter.application} holds={holds} />
   if (waiting.length === 0) return null
+  // The counts of a whole application would be read as those of the group.
+  if (filter.group !== undefined && holds.data?.holds.length)
+    return <div class="wait-causes">{held}</div>
   const isOld = overview.stores.some(({ problem }) => problem !== null)
   return (
     <div class="wait-causes">
@@ -47,7 +55,7 @@ export function WhyWaiting({ overview, filter, changes, canViewPayloads }: WhyWa
         ))}
       </ul>
       {more}
-      {waiting.some(({ heldBy }) => heldBy?.group) && <HeldGroups filter={filter} />}
+      {held}
       {canViewPayloads && hasOnly(filter, 'application', 'method') && (
         <WaitingGroups key={changes} filter={filter} />
       )}

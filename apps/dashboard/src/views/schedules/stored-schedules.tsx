@@ -176,15 +176,27 @@ function NextRun({ schedule, paused, readMs }: Pick<RowProps, 'schedule' | 'paus
   )
 }
 
+/** A job that has finished can be opened only while its method keeps it. */
+function isStored({ state, isKept }: NonNullable<StoredSchedule['lastRun']>): boolean {
+  return isKept === true || !['completed', 'cancelled', 'unknown'].includes(state)
+}
+
+/** The list in which the schedule's last job is, or would be kept. */
+function runsHash({ application, method, id, lastRun }: StoredSchedule): string {
+  const state = lastRun === undefined || lastRun.state === 'unknown' ? 'completed' : lastRun.state
+  return jobsHash({ application, method, scheduleId: id, state })
+}
+
 function LastRun({ run, atMs }: { run: StoredSchedule['lastRun']; atMs: number }) {
   if (run === undefined) return <span class="soft">none recorded</span>
   const { messageId, state, plannedMs, durationMs, errorCode } = run
+  const word = state === 'unknown' ? 'outcome unknown' : state
   return (
     <>
       <span class={state === 'dead' ? 'failed-block' : undefined} title={errorCode}>
         {state === 'dead' && <Cross />}
         {state === 'retrying' && <StateMark state="suspect" />}
-        <a href={jobsHash({ job: messageId })}>{state === 'unknown' ? 'outcome unknown' : state}</a>
+        {isStored(run) ? <a href={jobsHash({ job: messageId })}>{word}</a> : word}
       </span>
       {durationMs !== undefined && ` in ${text(duration(durationMs))}`}
       <small>{moment(plannedMs, atMs)}</small>
@@ -268,7 +280,7 @@ function Row({ schedule, view: { mayManageJobs, report }, reload, onRemoved, ...
         <td>
           <LastRun run={schedule.lastRun} atMs={report.atMs} />
           <small>
-            <a href={jobsHash({ find: id })}>Find its runs</a>
+            <a href={runsHash(schedule)}>Find its runs</a>
           </small>
         </td>
         <NextRun schedule={schedule} {...times} />

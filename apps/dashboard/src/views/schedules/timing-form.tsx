@@ -1,4 +1,5 @@
 import { useEffect, useId, useState } from 'preact/hooks'
+import { zone } from '../../format/times.ts'
 import { call } from '../../live/admin-api.ts'
 import type { Action } from '../../parts/action.tsx'
 import { type StoredSchedule, units } from '../../summaries/schedules.ts'
@@ -26,7 +27,7 @@ export function TimingForm({ schedule, action, onSaved, onClose }: TimingFormPro
     ? { cron: fields.cron, timeZone }
     : { everyMs: Math.round(Number(fields.every) * Number(fields.unitMs)) }
   const describe = ({ ticks }: Ticks): string =>
-    `${schedule.isPaused ? 'It stays paused. ' : ''}${nextRuns(ticks, timeZone)}`
+    `${schedule.isPaused ? 'It stays paused. ' : ''}${nextRuns(ticks, isCron ? timeZone : zone())}`
   const send = (dryRun: boolean) =>
     call<Ticks>('POST', 'stored-schedules/edit', { application, method, id, ...timing, dryRun })
   useEffect(() => {
@@ -79,8 +80,8 @@ export function TimingForm({ schedule, action, onSaved, onClose }: TimingFormPro
               <input list={zonesId} placeholder="UTC" spellcheck={false} {...bind('timeZone')} />
             </label>
             <datalist id={zonesId}>
-              {Intl.supportedValuesOf('timeZone').map((zone) => (
-                <option key={zone} value={zone} />
+              {Intl.supportedValuesOf('timeZone').map((name) => (
+                <option key={name} value={name} />
               ))}
             </datalist>
           </>
@@ -133,7 +134,7 @@ function fieldsOf({ cron, timeZone, everyMs }: StoredSchedule) {
   }
 }
 
-/** In the schedule's own zone, where the times can be compared with the expression. */
+/** A cron schedule uses its own zone, where the times can be compared with the expression. */
 function nextRuns(ticks: readonly number[], timeZone: string): string {
   try {
     const day = new Intl.DateTimeFormat('en-GB', { timeZone, weekday: 'short' })

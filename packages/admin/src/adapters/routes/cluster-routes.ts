@@ -3,7 +3,14 @@ import type { AdminService } from '../../driver/admin-service.ts'
 import { type ApiCall, type ApiRoute, apiRoute } from '../api-route.ts'
 import { eventStreamAnswer, eventStreamResponse, liveStream } from '../live-stream.ts'
 import { notFound } from '../problem.ts'
-import { clusterEvent, clusterReport, history, nodeRow, nodeRows } from '../report-schemas.ts'
+import {
+  clusterEvent,
+  clusterReport,
+  endedNode,
+  history,
+  nodeRow,
+  nodeRows,
+} from '../report-schemas.ts'
 
 const eventsMax = 200
 
@@ -42,6 +49,17 @@ function queryRoutes({ watch }: AdminService): readonly ApiRoute[] {
         if (row !== undefined) return Response.json(row)
         throw notFound('ERR_NODOSUM_PEER_UNKNOWN', `Unknown member "${node}".`)
       },
+    }),
+    apiRoute({
+      method: 'get',
+      path: '/api/v1/ended-nodes/{node}',
+      scope: 'read',
+      summary: 'Get the last report of a process that has ended in the last 15 minutes.',
+      answer: {
+        description: 'Null if no running node has kept it',
+        schema: z.object({ ended: endedNode.nullable() }),
+      },
+      run: async ({ path: { node = '' } }) => Response.json({ ended: await watch.ended(node) }),
     }),
     apiRoute({
       method: 'get',

@@ -34,6 +34,7 @@ const storedPage: z.ZodType<StoredSchedulePage> = z.object({
           finishedMs: at.optional(),
           durationMs: z.number().optional(),
           errorCode: z.string().optional(),
+          isKept: z.literal(true).optional().describe('The finished job is within its keepMs'),
         })
         .optional()
         .describe('Its newest job, if that was recorded'),
