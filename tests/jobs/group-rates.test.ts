@@ -3,7 +3,7 @@ import { contract, createJobClient, type JobContext, job, PermanentError } from 
 import { createPostgresTables, movePostgresJobs, postgresStore } from 'nodosum/postgres'
 import { createTestCluster } from 'nodosum/testing'
 import pg from 'pg'
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { onePostgres } from '../../tools/test-support/src/postgres-server.ts'
 import { Hook, hooksWith, hourMs, ratedCluster } from './rated-cluster.ts'
 import { coded, inTransaction } from './report-cluster.ts'
@@ -318,4 +318,18 @@ describe('PostgreSQL', () => {
     expect(await counts('green')).toHaveLength(2)
     expect(await counts('green')).toEqual(await counts(web.cluster))
   })
+})
+
+it('warns once of jobs that their rate cannot limit, and quotes a bad rate', async () => {
+  const warn = vi.fn()
+  const logger = { debug: vi.fn(), info: vi.fn(), error: vi.fn(), warn, child: () => logger }
+  const terms = { ...hourly(1), groupBy: undefined }
+  const { add, starts } = await ratedCluster({ terms, options: { logger } })
+  await add('acme', 3)
+  await starts('acme', 3)
+  const warnings = warn.mock.calls.filter(([{ event }]) => event === 'job.rate_unused')
+  expect(warnings).toEqual([[expect.anything(), expect.stringContaining('set groupBy')]])
+  expect(() => hooksWith({ groupRate: { max: '5', perMs: 1 } })).toThrow(
+    'not { max: "5", perMs: 1 }',
+  )
 })

@@ -185,3 +185,19 @@ it('reports a drained last node of an application until another starts or it sto
   cluster.states.set('d', 'left')
   expect(await problems()).toEqual([])
 })
+
+it('keeps the age of a node through a suspicion, and its last report for 15 minutes after a crash', async () => {
+  const { sinceMs } = (await report()).nodes.c ?? {}
+  cluster.states.set('c', 'suspect')
+  expect((await report()).nodes.c?.state).toBe('suspect')
+  cluster.states.set('c', 'alive')
+  cluster.node('a').emit('member.alive', 'c')
+  const { watch } = cluster.node('a').service
+  expect((await report()).nodes.c).toMatchObject({ state: 'alive', sinceMs })
+  lose('c')
+  cluster.states.delete('c')
+  await cluster.pass(800)
+  expect(await watch.ended('c')).toMatchObject({ isFinal: false, startedAtMs: sinceMs })
+  await cluster.pass(120)
+  expect(await watch.ended('c')).toBeNull()
+})

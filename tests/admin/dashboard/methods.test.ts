@@ -39,7 +39,7 @@ it('names the method, the node, the start and the error', async () => {
   await page.locator('.problems a[href="#methods?application=prices&method=quote"]').first().click()
   await text('h1').toBe('prices/quote is slow on shop-4')
   await text('#request-nodes tbody tr:first-child').toMatch(
-    /^shop-4 Slow since \d\d:\d\d:\d\d: about 1\.\d+ s/,
+    /^shop-4 .*, pid \d+ Slow since \d\d:\d\d:\d\d: about 1\.\d+ s/,
   )
   await page.getByRole('link', { name: 'Show all methods' }).click()
   await text('#served').toMatch(/prices\/list request, on 5 nodes Errors on shop-2 since/)

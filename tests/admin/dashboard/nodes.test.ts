@@ -91,7 +91,7 @@ it('reports no problem in a rolling deploy', async () => {
 it.each(['its own', 'the same'])(
   'tells of timeouts after a kill, and of a replacement with a random id and %s address',
   async (address) => {
-    const { web, open, text, startPod } = await start()
+    const { web, page, open, text, startPod } = await start()
     const killed = await startPod()
     const port = portOf(web, killed.id)
     const call = () => web.application('stock').request(killed.id, null, { timeoutMs: 200 })
@@ -109,13 +109,13 @@ it.each(['its own', 'the same'])(
     await text('#now').toMatch(/\d+ calls? failed or timed out/)
     await text('#account').toMatch(/^Unknown outcomes 0 in 15 min/)
     await text('#events').not.toContain('for good')
-    await open(`#node:${killed.id}`)
-    await text('.drawer').toMatch(/as in a crash|left no report/)
+    await page.locator('#events').getByRole('link', { name: 'its last report' }).first().click()
+    await text('.drawer').toMatch(/as in a crash\. Last report, at .* Event loop/)
     await text('.drawer').toContain('Recent events')
   },
 )
 
-it('keeps the last report of a process that has gone, and finds nodes as they are shown', async () => {
+it('finds nodes as they are shown, and says so if there is none', async () => {
   const { web, page, open, text, startRunning } = await start()
   const stuck = await startRunning('stuck')
   stuck.application('stock').onRequest(() => 'tea')

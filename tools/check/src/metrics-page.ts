@@ -24,9 +24,9 @@ Generated from the catalogue of \`@nodosum/observability\`: \`npm run reference\
 registry. Each series also has the label \`cluster\`. Counters start at 0 when the process starts.
 
 In a cluster of 100 nodes with 10 applications, a node has **${usual} series**. If every peer fails for every
-application, it has **${broken} series**. The labels \`application\`, \`peer\` and \`topic\` have at most
-${labelValuesMax.application}, ${labelValuesMax.peer} and ${labelValuesMax.topic} values. Further values are summed as \`${overflowValue}\`, and
-\`nodosum_label_values_overflowed\` is above 0.
+application, it has **${broken} series**. The labels \`application\`, \`peer\`, \`topic\` and \`method\` have at most
+${labelValuesMax.application}, ${labelValuesMax.peer}, ${labelValuesMax.topic} and ${labelValuesMax.method} values. Further values are summed as \`${overflowValue}\`, and
+\`nodosum_label_values_overflowed\` is above 0. Each method that a node serves adds 2 series, and 18 more from its first call on.
 
 | metric | type | labels | meaning |
 | --- | --- | --- | --- |

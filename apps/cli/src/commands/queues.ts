@@ -51,7 +51,7 @@ async function pause(application: string, flags: QueueFlags): Promise<void> {
   show(flags, nodes, () =>
     joinLines([
       `Jobs of ${nameOf(application, method)} are paused${note}`,
-      'Waiting jobs are still dead-lettered when they expire, by default 7 days after they were due',
+      'Waiting jobs with an expiresInMs are still dead-lettered when they expire',
     ]),
   )
   await suggestMethod(flags, application)

@@ -5,6 +5,7 @@ import type { Failure, TimelineEvent } from '../cluster/timeline.ts'
 import { list } from '../format/names.ts'
 import { age, duration, text } from '../format/quantities.ts'
 import { moment, zone } from '../format/times.ts'
+import { nodeHash } from '../parts/node-hash.ts'
 import { Sentence } from '../parts/node-name.tsx'
 import { Section } from '../parts/section.tsx'
 import { StateMark } from '../parts/state-mark.tsx'
@@ -89,6 +90,12 @@ function EventRow({ entry, names, nowMs, afterMs, silenceMs }: EventRowProps) {
           </b>
           <small>
             <Sentence text={`reported by ${list(reporters)}`} names={names} />
+            {entry.node !== null && !names.includes(entry.node) && (
+              <>
+                {'; '}
+                <a href={nodeHash(entry.node)}>its last report</a>
+              </>
+            )}
           </small>
         </div>
       </li>

@@ -45,7 +45,10 @@ export function signalRows({ history, index, rangeS, busiestNode }: Moment): Sig
     time: {
       title: 'Latency, p99',
       value: p99Ms == null ? null : duration(p99Ms),
-      note: p50Ms == null ? 'no requests in this second' : `p50: ${text(duration(p50Ms))}`,
+      note:
+        p50Ms == null
+          ? 'no requests in this second'
+          : `p50: ${text(duration(p50Ms))}; both are estimates`,
     },
     failed: { title: 'Failed calls', ...failures(history, index, rangeS) },
     busiest: {

@@ -17,6 +17,9 @@ export function tabTitle(
     .filter((state) => state !== 'alive' && state !== 'left')
     .map((state) => ({ state, count: members.filter((member) => member.state === state).length }))
     .find(({ count }) => count > 0)
-  if (verdict.level !== 'trouble' || worst === undefined) return `${headline}, ${cluster}`
+  // A drain is routine, and must not hide a problem.
+  const hidesProblem = worst?.state === 'draining' && problems.length > 1
+  if (verdict.level !== 'trouble' || worst === undefined || hidesProblem)
+    return `${headline}, ${cluster}`
   return `${plural(worst.count, 'node')} ${worst.state}, ${cluster}`
 }

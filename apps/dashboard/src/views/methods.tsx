@@ -9,8 +9,7 @@ import { ErrorTexts } from './methods/error-texts.tsx'
 import { MethodTable, NodeTable } from './methods/method-table.tsx'
 import { PollProblem, ViewLead, type ViewProps } from './view.tsx'
 
-const note =
-  'Measured in the handlers of the running nodes. Percentiles are estimated from histograms.'
+const note = 'Measured in the handlers. Percentiles are estimated from histograms.'
 
 /** The calls, errors and durations of all methods, or of one method on each node. */
 export function MethodsView({ report, query, canViewPayloads }: ViewProps) {
@@ -28,7 +27,8 @@ export function MethodsView({ report, query, canViewPayloads }: ViewProps) {
       <ViewLead title={data === null || error !== null ? fallback : methodsTitle(data)}>
         {filter.size > 0 && (
           <p class="happened">
-            Only {filter.get('application')} is shown. <a href="#methods">Show all methods</a>
+            Only {[...filter.values()].filter(Boolean).join('/')} is shown.{' '}
+            <a href="#methods">Show all methods</a>
           </p>
         )}
         <PollProblem what="the methods" polled={polled} />
@@ -36,7 +36,12 @@ export function MethodsView({ report, query, canViewPayloads }: ViewProps) {
       </ViewLead>
       <div class={error === null ? undefined : 'is-old'}>
         {methods.length > 0 && (
-          <Section id="served" title="Methods" summary="In the last 15 minutes." note={noted}>
+          <Section
+            id="served"
+            title="Methods"
+            summary="In the last 15 minutes, on the nodes that still run."
+            note={noted}
+          >
             <MethodTable key={String(filter)} methods={methods} report={report} />
           </Section>
         )}

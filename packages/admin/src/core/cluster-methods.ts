@@ -110,7 +110,9 @@ function rowOf(
   withNodes: boolean,
 ): MethodRow {
   const isSlow = ({ node }: Share): number => Number(found.some((one) => one.node === node))
-  const failing = shares.toSorted((a, b) => b.errors - a.errors || byName(a.node, b.node))
+  const failing = shares
+    .filter(({ errors }) => withNodes || errors > 0)
+    .sort((a, b) => b.errors - a.errors || byName(a.node, b.node))
   return {
     ...nameOf(shares),
     ...figuresOf(shares),

@@ -7,7 +7,7 @@ import type {
   RunningRow,
 } from './cluster-report.ts'
 import type { DepartedProcess, KnownNode } from './known-node.ts'
-import { quantileMs, slowestMsOf, sumBuckets } from './latency.ts'
+import { quantileMs, sumBuckets } from './latency.ts'
 import {
   isDisposed,
   isPresent,
@@ -209,7 +209,8 @@ function applicationsOf(
     failedEarlier.set(name, (failedEarlier.get(name) ?? 0) + failed)
     if (failed > 0) names.add(name)
   }
-  const slowestMs = Math.max(0, ...answering.map(([, { report }]) => slowestMsOf(report)))
+  const slowest = answering.flatMap(([, { report }]) => report?.slowest ?? [])
+  const byApplication = Map.groupBy(slowest, ({ what }) => what.split('/')[0])
   const rows = [...names].toSorted().map((name) => {
     const nodes = present.filter(({ applications }) => applications.includes(name))
     const rates = answering.flatMap(([, known]) => known.ratesOf(name) ?? [])
@@ -218,6 +219,10 @@ function applicationsOf(
     )
     const buckets = sumBuckets(rates.map(({ latency }) => latency))
     const boundsMs = answering[0]?.[1].report?.latencyBoundsMs ?? []
+    const slowestMs = Math.max(
+      0,
+      ...(byApplication.get(name) ?? slowest).map(({ tookMs }) => tookMs),
+    )
     const few = reports.flatMap(({ unbudgeted }) => unbudgeted ?? [])
     const unbudgeted = { requests: sumOf(few, 'requests'), failures: sumOf(few, 'failures') }
     const row: ApplicationRow = {

@@ -36,7 +36,7 @@ import {
   type JobSubject,
   newJob,
 } from './new-job.ts'
-import { type PayloadParser, withPayloadKeys } from './payload-keys.ts'
+import { type PayloadParser, warnOfUnusedRate, withPayloadKeys } from './payload-keys.ts'
 
 const emitCall = 'emit(event, payload, options)'
 const emitNames = ['id', 'transaction', 'orderingKey', 'group', 'headers', 'correlationId']
@@ -234,5 +234,6 @@ function keyedJob(
 ): CallJob {
   const { application, name: method } = declared
   const lane = producer.laneOf(application, options.lane)
+  if (options.group === undefined) warnOfUnusedRate(producer.logger, declared)
   return newJob({ call, application, method, declared, payload, lane }, options, producer.options)
 }

@@ -1,5 +1,6 @@
 /** Reads the group and the ordering key that a job takes from its payload. Every way in does so before it builds the job. */
 
+import type { Logger } from '@nodosum/kernel'
 import type { EncodedPayload } from '@nodosum/kernel/codec'
 import type { CallOption } from '@nodosum/kernel/options/internal'
 import type { JobMethod, MessageMethod } from '@nodosum/messaging'
@@ -51,6 +52,20 @@ export function withPayloadKeys<Options extends PayloadKeys>(
     withKeys(unwrap(declared, 'payload', validation))
   const validation = parser.parse(declared, payload)
   return validation instanceof Promise ? validation.then(read) : read(validation)
+}
+
+const warned = new WeakSet<MessageMethod>()
+
+/** Call it for a job without a group. That may be intended, but is more often a forgotten or misspelt `groupBy`. */
+export function warnOfUnusedRate(logger: Logger, declared: MessageMethod): void {
+  if (declared.job?.groupRate === undefined || warned.has(declared)) return
+  warned.add(declared)
+  const { application, name: method, groupBy } = declared as JobMethod
+  const remedy = groupBy ? `its payload has no ${groupBy}` : 'set groupBy, or pass the option group'
+  logger.warn(
+    { event: 'job.rate_unused', application, method },
+    `a job of ${application}.${method} has no group, so its groupRate does not apply: ${remedy}`,
+  )
 }
 
 function keyOf(

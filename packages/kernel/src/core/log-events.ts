@@ -159,6 +159,11 @@ const events = {
     meaning:
       "A node's idempotency keys and its copies of others filled twice `idempotencyBytesMax`, so it dropped copies that had not expired. Their repeats may run again. `count` is the total so far.",
   },
+  'job.rate_unused': {
+    levels: ['warn'],
+    meaning:
+      'A job has no group, so the `groupRate` of its contract does not limit it. Logged once for each method.',
+  },
   'job.replaced': {
     levels: ['warn'],
     meaning:

@@ -6,6 +6,8 @@ import { closestKey } from './closest-key.ts'
 export interface CallOption {
   /** Describes the accepted values in errors, such as `true or false`. */
   readonly takes: string
+  /** Names a rejected value, if "an object" would not say what is wrong with it. */
+  readonly describe?: (value: unknown) => string
   readonly accepts: (value: unknown) => boolean
   /** Set by `callFilter`. */
   readonly isFilter?: true
@@ -79,7 +81,10 @@ export function checkCallOptions(call: string, given: unknown, known: CallOption
         `got undefined for ${name}; pass a value, or leave the key out to match all`,
       )
     if (value !== undefined && !option.accepts(value)) {
-      const [rule, got] = [`${name} takes ${option.takes}, not `, described(value)]
+      const [rule, got] = [
+        `${name} takes ${option.takes}, not `,
+        (option.describe ?? described)(value),
+      ]
       throw invalid(call, /^(id|key|headers)$|Key$/.test(name) ? quoting(rule, got) : rule + got)
     }
   }

@@ -3,6 +3,7 @@ import {
   type CallOptions,
   callDuration,
   checkCallOptions,
+  described,
 } from '@nodosum/kernel/options/internal'
 import { invalid } from './failure.ts'
 
@@ -77,6 +78,11 @@ export const rateMax = 100_000
 
 const rateOption: CallOption = {
   takes: `{ max, perMs }, with 1 to ${rateMax} jobs per 1 ms to a day`,
+  describe: (value) => {
+    if (described(value) !== 'an object') return described(value)
+    const fields = Object.entries(value as object).slice(0, 4)
+    return `{ ${fields.map(([name, own]) => `${name.slice(0, 32)}: ${described(own)}`).join(', ')} }`
+  },
   accepts: (value) => {
     const { max, perMs, ...others } = (value ?? {}) as Record<string, unknown>
     const hasOthers = Object.keys(others).length > 0

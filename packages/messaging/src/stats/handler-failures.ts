@@ -91,7 +91,7 @@ export class HandlerFailures {
         title: failingHandlerTitle(application, method),
         detail: `${name} threw on ${failures} of its last ${calls} calls${note}`,
         remedy:
-          'Fix the error that the log event handler.failed reports, or roll back the last release.',
+          'Fix the error that nodosum methods --errors and the log event handler.failed show, or roll back the last release.',
         sinceMs: wallTimeOf(this.#clock, firstMs),
         subject: { kind: 'application', name: application },
       }

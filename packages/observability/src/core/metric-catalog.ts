@@ -43,7 +43,7 @@ export const metricCatalog: readonly Metric[] = [
   {
     name: 'nodosum_label_values_overflowed',
     type: 'gauge',
-    help: "Applications, peers and topics above their label's cardinality limit. Their series are merged as (other).",
+    help: "Applications, peers, topics and methods above their label's cardinality limit. Their series are merged as (other).",
     labels: ['label'],
     samples: ({ snapshot }) => by('label', new LabelLimits(snapshot).overflowed),
   },

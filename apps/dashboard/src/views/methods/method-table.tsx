@@ -1,10 +1,11 @@
 import type { ClusterReport } from '@nodosum/admin'
 import type { MethodFigures, MethodRow } from '@nodosum/admin/internal'
+import { processOf } from '../../cluster/members.ts'
 import { plural } from '../../format/names.ts'
 import { duration } from '../../format/quantities.ts'
 import { moment } from '../../format/times.ts'
 import { Amount, Count, Rate } from '../../parts/amount.tsx'
-import { Sentence } from '../../parts/node-name.tsx'
+import { nodeHash } from '../../parts/node-hash.ts'
 import { useRowLimit } from '../../parts/row-limit.tsx'
 import { queueName } from '../../summaries/jobs.ts'
 import { failureText, methodHash, slownessText } from '../../summaries/methods.ts'
@@ -59,7 +60,8 @@ export function NodeTable({ row, report }: { row: MethodRow; report: ClusterRepo
             return (
               <tr key={own.node}>
                 <td>
-                  <Sentence text={own.node} names={[own.node]} />
+                  <a href={nodeHash(own.node)}>{own.node}</a>{' '}
+                  <span class="soft">{processOf(report.nodes[own.node])}</span>
                   {slow && <small class="failed">Slow {slownessText(slow, report.atMs)}</small>}
                   {own.failingSinceMs !== undefined && (
                     <small class="failed">
