@@ -23,11 +23,11 @@ export async function runRated(
     handled.add(id)
   }
   await using nodes = new AsyncDisposableStack()
-  const start = async (at: number) => {
+  const start = async (at: number, seedPort?: number) => {
     const own = {
       nodeId: `rated-${rounds}-${at}`,
       cluster: `rated-${rounds}`,
-      join: { alone: false },
+      ...(seedPort && { join: {}, discovery: { seeds: [`127.0.0.1:${seedPort}`] } }),
     }
     const node = await createNode({
       ...options,
@@ -38,7 +38,7 @@ export async function runRated(
   }
   rounds += 1
   const sender = await start(0)
-  for (let at = 1; at < workers; at++) await start(at)
+  for (let at = 1; at < workers; at++) await start(at, sender.address.port)
   const beganMs = performance.now()
   const run = async (): Promise<number> => {
     await sender.enqueueMany(hooks.deliver, jobsOf(size, paddingFor(128)), { group: 'tenant' })
