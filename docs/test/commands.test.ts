@@ -12,6 +12,7 @@ import { startCluster } from '../../apps/cli/test/cluster.ts'
 import { cases } from '../../benchmarks/src/cases.ts'
 import { flagsOf } from '../../benchmarks/src/command-line.ts'
 import { everydayCases } from '../../benchmarks/src/everyday/cases.ts'
+import { wholeAppCases } from '../../benchmarks/src/whole-app/cases.ts'
 import { commandLine as faultProxy } from '../../chaos/src/fault-proxy/adapters/command-line.ts'
 import { chaos } from '../../chaos/src/program.ts'
 import { parseCommandLine } from '../../chaos/src/simulate/command-line.ts'
@@ -94,7 +95,7 @@ const programs: Readonly<Record<string, (words: string[]) => unknown>> = {
   bench: (words) => {
     const names = words.includes('--everyday')
       ? [...everydayCases.keys()]
-      : cases.map(({ name }) => name)
+      : [...cases.map(({ name }) => name), ...wholeAppCases.keys()]
     for (const name of flagsOf(words).case) expect(names).toContain(name)
   },
   chaos: (words) => prepared(chaos).parseAsync(words, { from: 'user' }),
