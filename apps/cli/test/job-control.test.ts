@@ -118,7 +118,7 @@ test('pauses a method, names the node that ignores the pause, and resumes it', a
   await vi.waitUntil(() => stateOf(delayed.id), patienceMs)
   expect(await run('jobs', 'pause', 'shop', '--method', 'pack')).toMatchObject({
     code: 1,
-    stdout: expect.stringMatching(/are paused.*\n.*expire, by default 7 days/),
+    stdout: expect.stringMatching(/are paused.*\n.*when they expire/),
     stderr: expect.stringContaining('shop-2 ignores the pause'),
   })
   const { id } = await node.enqueue(shop.pack, 'held')

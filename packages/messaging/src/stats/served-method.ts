@@ -4,6 +4,8 @@ import {
   Histogram,
   type HistogramSnapshot,
   latencyBoundsMs,
+  utf8Decode,
+  utf8Encode,
 } from '@nodosum/kernel/internal'
 import { handlerFailure } from '../base/failure.ts'
 
@@ -115,7 +117,8 @@ export class ServedMethod {
     this.#moveTo(nowMs, nowMs)
     this.#errors += 1
     const { name, message } = handlerFailure(error)
-    const text = `${name}: ${message}`.slice(0, textLengthMax).toWellFormed()
+    // A slice alone would keep the whole message in memory.
+    const text = utf8Decode(utf8Encode(`${name}: ${message}`.slice(0, textLengthMax))) ?? ''
     const pattern = errorPattern(text)
     const earlier = this.#texts.get(pattern)
     const known =
