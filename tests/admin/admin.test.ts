@@ -203,7 +203,9 @@ it('exposes no secrets or payloads on any route', async () => {
   // These routes take long, or need a token with payload access. The routes for one
   // job are checked in admin-jobs.test.ts, and all routes in privacy/canary.test.ts.
   const isOpen = (path: string): boolean =>
-    !/live|heap|profile|debug\/messages|stored-schedules|job-by-id|job-events|\{/.test(path)
+    !/live|heap|profile|debug\/messages|stored-schedules|handler-errors|job-(by-id|events)|\{/.test(
+      path,
+    )
   const paths = Object.entries(document.paths ?? {})
     .filter(([path, operations]) => 'get' in (operations as object) && isOpen(path))
     .map(([path]) => (path.endsWith('canary') ? `${path}?id=1&tag=version&value=2` : path))
