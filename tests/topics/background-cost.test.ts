@@ -1,5 +1,6 @@
 // @module-tag ci
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { SimulatedHost } from '@nodosum/testkit'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { StatusExchange } from '../../packages/messaging/src/topics/status-exchange.ts'
 import { chat, type Listener, listen, range, room, say, start } from './chat.ts'
 
@@ -89,9 +90,51 @@ test('a first publish waits for each of its peers while they reply late', async 
   const published = a.publish(chat.said, room, 1)
   await cluster.advance(1_200)
   expect(heard.filter(({ events }) => events.length > 0).length).toBeLessThanOrEqual(11)
-  await cluster.advance(2_500)
+  await cluster.advance(3_000)
   await cluster.run(published)
   for (const { events } of heard) expect(events).toEqual([1])
+})
+
+describe('the first publish of a node that waits for a CPU half of the time', () => {
+  async function publishStarved(delayMs: number) {
+    const { start: boot } = Object.getOwnPropertyDescriptors(SimulatedHost.prototype)
+    const spy = vi.spyOn(SimulatedHost.prototype, 'start')
+    onTestFinished(() => spy.mockRestore())
+    spy.mockImplementation(function (this: SimulatedHost, program) {
+      const started = (boot.value as SimulatedHost['start']).call(this, program)
+      const { scheduler } = started
+      scheduler.threadTimes = () => ({ ranMs: 0, starvedMs: scheduler.nowMs() / 2 })
+      return started
+    })
+    const { cluster, a } = await start({ nodes, network: { delayMs } })
+    const heard: Listener[] = []
+    for (const id of nodes) heard.push(await listen(cluster, cluster.node(id)))
+    await cluster.advance(15_000)
+    await cluster.run(Promise.all([1, 2].map((number) => a.publish(chat.said, room, number))))
+    const reached = () => heard.filter(({ events }) => events.join() === '1,2').length
+    return { cluster, a, reached, gaps: () => heard.flatMap(({ gaps }) => gaps) }
+  }
+
+  test('is as fast as ever while replies are prompt', async () => {
+    const { cluster, reached } = await publishStarved(5)
+    await cluster.advance(200)
+    expect(reached()).toBe(nodes.length)
+  })
+
+  test('rests while replies are late, for 30 s in all', async () => {
+    const { cluster, reached, gaps } = await publishStarved(150)
+    await cluster.advance(10_000)
+    expect(reached()).toBeLessThan(8)
+    await cluster.advance(25_000)
+    expect([reached(), gaps()]).toEqual([nodes.length, []])
+  })
+
+  test('ends its rest when the node closes', async () => {
+    const { cluster, a, reached, gaps } = await publishStarved(150)
+    await cluster.run(a.close())
+    await cluster.advance(1_000)
+    expect([reached(), gaps()]).toEqual([nodes.length, []])
+  })
 })
 
 test('a node that closes right after its first publish reaches every subscriber', async () => {
