@@ -16,8 +16,14 @@ const simple = { false: 20, true: 21, null: 22, undefined: 23, half: 25, single:
 /** The value in a CBOR initial byte that announces an eight-byte argument. */
 const eightBytes = 27
 
-/** Up to this many bytes, `shortAscii` is faster than calling into the runtime. */
-const shortTextMax = 12
+/** Up to these numbers of bytes, `shortAscii` and `mediumAscii` are faster than calling into the runtime. */
+const shortTextMax = 8
+const mediumTextMax = 32
+
+/** Scratch space for the characters of a text, by its length. */
+const characters = Array.from({ length: mediumTextMax + 1 }, (_, length) =>
+  Array.from({ length }, () => 0),
+)
 
 /**
  * A cache of object keys, indexed by a hash of their bytes. V8 must intern a new string before using it as a
@@ -29,6 +35,8 @@ const knownKeyBytesMax = 32
 /** A key of a recent object, and the key that followed it. The keys of a chain are distinct and harmless. */
 interface KeyLink {
   readonly key: string
+  /** The key's CBOR, which compares faster than its characters. */
+  readonly encoded: readonly number[]
   next: KeyLink | null
 }
 
@@ -36,7 +44,7 @@ interface KeyLink {
  * The keys of recent objects, indexed by a hash of their number and the start of the first. Most objects repeat
  * an earlier shape, and a predicted key needs only one comparison: no hash, and no search for a duplicate.
  */
-const shapes = Array.from({ length: 256 }, (): KeyLink => ({ key: '', next: null }))
+const shapes = Array.from({ length: 256 }, (): KeyLink => ({ key: '', encoded: [], next: null }))
 const shapeKeysMax = 64
 
 /** Scratch space for multi-byte numbers, which is cheaper than creating a DataView per payload. */
@@ -109,8 +117,13 @@ class CborDecoder {
   #text(length: number): string {
     const bytes = this.#bytes
     const start = this.#take(length)
-    const short = length <= shortTextMax ? shortAscii(bytes, start, length) : undefined
-    if (short !== undefined) return short
+    if (length <= mediumTextMax) {
+      const ascii =
+        length <= shortTextMax
+          ? shortAscii(bytes, start, length)
+          : mediumAscii(bytes, start, length)
+      if (ascii !== undefined) return ascii
+    }
     this.#buffer ??= asBuffer(bytes)
     const text = this.#buffer.toString(undefined, start, this.#at)
     // Node decodes a lone surrogate as U+FFFD.
@@ -133,12 +146,10 @@ class CborDecoder {
     let link = shapes[hash & (shapes.length - 1)] as KeyLink
     let index = 0
     for (; index < count && link.next !== null; index++) {
-      const { key } = link.next
-      const start = this.#at + 1
-      if (bytes[start - 1] !== (major.text << 5) + key.length || !bytesEqualText(bytes, start, key))
-        break
+      const { key, encoded } = link.next
+      if (!startsWith(bytes, this.#at, encoded)) break
       link = link.next
-      this.#at = start + key.length
+      this.#at += encoded.length
       object[key] = this.value(levels - 1)
     }
     if (index < count)
@@ -166,7 +177,7 @@ class CborDecoder {
       // Only a short ASCII key takes one byte more than it has characters.
       const isShort = this.#at - start === key.length + 1
       if (link !== null && isShort && !isSparse && key !== 'constructor') {
-        link.next = { key, next: null }
+        link.next = { key, encoded: Array.from(this.#bytes.subarray(start, this.#at)), next: null }
         link = link.next
       } else link = null
       const value = this.value(levels - 1)
@@ -328,6 +339,18 @@ function shortAscii(bytes: Uint8Array, start: number, length: number): string | 
   return text
 }
 
+/** Decodes with one call, because V8 would keep a longer text that is joined from parts as a tree. */
+function mediumAscii(bytes: Uint8Array, start: number, length: number): string | undefined {
+  const codes = characters[length] as number[]
+  let bits = 0
+  for (let at = 0; at < length; at++) {
+    const code = bytes[start + at] as number
+    codes[at] = code
+    bits |= code
+  }
+  return bits < 0x80 ? String.fromCharCode.apply(null, codes) : undefined
+}
+
 function startsWithDigit(key: string): boolean {
   const first = key.charCodeAt(0)
   return first >= 0x30 && first <= 0x39
@@ -341,6 +364,11 @@ function makeSparse(object: Record<string, unknown>): void {
   const index = 2 ** 30 - 1
   object[index] = 0
   delete object[index]
+}
+
+function startsWith(bytes: Uint8Array, start: number, prefix: readonly number[]): boolean {
+  for (let at = 0; at < prefix.length; at++) if (bytes[start + at] !== prefix[at]) return false
+  return true
 }
 
 function bytesEqualText(bytes: Uint8Array, start: number, text: string): boolean {

@@ -101,6 +101,12 @@ export class PayloadCodec {
     }
   }
 
+  /** @internal Like `prepare`, for what is left of a prepared payload without some of its fields. */
+  preparePart(prepared: unknown, part: unknown): unknown {
+    if (!(prepared instanceof PlainData) || prepared.needsExactEncoding) return this.prepare(part)
+    return Object.assign(new PlainData(), { value: part })
+  }
+
   /** Returns the plain data in a result of `prepare`. */
   dataOf(prepared: unknown): unknown {
     return prepared instanceof PlainData ? prepared.value : prepared

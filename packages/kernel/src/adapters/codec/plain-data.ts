@@ -40,10 +40,16 @@ export function checkPlain(value: unknown, root: string, limits: PayloadLimits):
 const forbiddenKey = 'has a forbidden key: rename it'
 const deepPathMax = 16
 const usualDepth = 3
+const shortTextMax = 12
+const firstSurrogate = 0xd800
 const bigintLimit = 1n << BigInt(8 * bigintBytesMax)
+
+/** Recent keys that have passed all checks, by their depth and place. Most objects repeat an earlier shape. */
+const harmlessKeys = Array.from({ length: 256 }, () => '')
 
 type Fields = Record<string, unknown>
 
+const hasOwn = Object.prototype.hasOwnProperty
 const timeOf = Date.prototype.getTime
 
 /**
@@ -70,7 +76,7 @@ class PlainWalk {
   visit(value: unknown): unknown {
     if (++this.#items > this.#limits.itemsMax) throw this.#cycle() ?? this.#tooMany()
     if (typeof value === 'string') {
-      if (!value.isWellFormed()) this.result.needsExactEncoding = true
+      if (!isWellFormed(value)) this.result.needsExactEncoding = true
       this.#grow(value.length)
       return value
     }
@@ -84,14 +90,15 @@ class PlainWalk {
     switch (typeof value) {
       case 'object': {
         if (value === null) return value
+        if (Array.isArray(value))
+          return value.constructor === Array
+            ? this.#array(value, value, null)
+            : this.#convert(value)
         const prototype: unknown = Object.getPrototypeOf(value)
-        if (Array.isArray(value)) {
-          if (prototype === Array.prototype) return this.#array(value, value, null)
-        } else if (prototype === Object.prototype || prototype === null) {
-          if (typeof (value as Fields).toJSON !== 'function')
-            return this.#object(value, value as Fields, Object.keys(value), null)
-        }
-        return this.#convert(value)
+        const isPlain = prototype === Object.prototype || prototype === null
+        return isPlain && typeof (value as Fields).toJSON !== 'function'
+          ? this.#object(value, value as Fields, null)
+          : this.#convert(value)
       }
       case 'bigint':
         if (value >= bigintLimit || value <= -bigintLimit) {
@@ -149,8 +156,7 @@ class PlainWalk {
     }
     if (types.isDate(source)) return source instanceof Date ? source : new Date(timeOf.call(source))
     const hasJson = usesToJson(source)
-    if (!hasJson && isPlainObject(source))
-      return this.#object(source, source, Object.keys(source), {})
+    if (!hasJson && isPlainObject(source)) return this.#object(source, source, {})
     if (!isPlainArray(source)) this.result.isConverted = true
     // As in JSON, the result's own `toJSON` is not called, so a method may return `this`.
     const value = hasJson ? source.toJSON(String(this.#trail[this.#depth - 1] ?? '')) : source
@@ -163,7 +169,8 @@ class PlainWalk {
     const fields = fieldsOf(value)
     const loss = isPlainObject(value) ? null : describeLoss(value, fields)
     if (loss !== null) throw this.refusal(loss)
-    return this.#object(source, value as Fields, fields, {})
+    const own = Object.fromEntries(fields.map((key) => [key, (value as Fields)[key]]))
+    return this.#object(source, own, {})
   }
 
   /** Returns the place in `#trail` for the keys of a container. */
@@ -192,29 +199,27 @@ class PlainWalk {
   }
 
   /** @param target receives the fields; with null, the object is copied only if a field changes */
-  #object(source: object, value: Fields, keys: readonly string[], target: Fields | null): Fields {
+  #object(source: object, value: Fields, target: Fields | null): Fields {
     const level = this.#enter(source)
     const trail = this.#trail
     let copy = target
     let repaired: Set<string> | undefined
-    // An iterator is slow until V8 has optimized this function.
-    for (let index = 0; index < keys.length; index++) {
-      const key = keys[index] as string
+    let slot = level * 16
+    // V8 reads the fields of this form of loop without a lookup.
+    for (const key in value) {
+      if (!hasOwn.call(value, key)) continue
       trail[level] = key
-      if (key === '__proto__') throw this.refusal(forbiddenKey)
-      if (!key.isWellFormed()) {
-        this.result.needsExactEncoding = true
-        repaired ??= new Set()
-        const sent = key.toWellFormed()
-        if (Object.hasOwn(value, sent) || repaired.has(sent)) {
-          throw this.refusal('differs from another key only in a lone surrogate: rename it')
-        }
-        repaired.add(sent)
+      slot = (slot + 1) & (harmlessKeys.length - 1)
+      const isKnown = key === harmlessKeys[slot]
+      if (!isKnown) {
+        if (key === '__proto__') throw this.refusal(forbiddenKey)
+        if (!key.isWellFormed()) repaired = this.#repair(key, value, repaired)
+        else if (key.length <= shortTextMax * 2 && key !== 'constructor') harmlessKeys[slot] = key
       }
       this.#grow(key.length)
       const field = value[key]
       const plain = this.visit(field)
-      if (key === 'constructor' && hasPrototypeKey(plain)) {
+      if (!isKnown && key === 'constructor' && hasPrototypeKey(plain)) {
         trail[this.#depth++] = 'prototype'
         throw this.refusal(forbiddenKey)
       }
@@ -224,6 +229,15 @@ class PlainWalk {
     }
     this.#depth = level
     return copy ?? value
+  }
+
+  /** Returns the keys of the object that have been repaired so far, with this one. */
+  #repair(key: string, value: Fields, repaired: Set<string> = new Set()): Set<string> {
+    this.result.needsExactEncoding = true
+    const sent = key.toWellFormed()
+    if (Object.hasOwn(value, sent) || repaired.has(sent))
+      throw this.refusal('differs from another key only in a lone surrogate: rename it')
+    return repaired.add(sent)
   }
 
   #tooMany(): NodosumError {
@@ -253,6 +267,14 @@ class PlainWalk {
     this.#depth = again
     return this.refusal(`refers back to ${back}, a cycle: send ids instead of references`)
   }
+}
+
+/** V8's method calls into its runtime, which for short texts took a third of the walk (benchmark `payloads`). */
+function isWellFormed(text: string): boolean {
+  if (text.length > shortTextMax) return text.isWellFormed()
+  let bits = 0
+  for (let at = 0; at < text.length; at++) bits |= text.charCodeAt(at)
+  return bits < firstSurrogate || text.isWellFormed()
 }
 
 function formatFunctionName(value: unknown): string {
