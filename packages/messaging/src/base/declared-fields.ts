@@ -14,12 +14,17 @@ import {
   lacksFields,
   mapItems,
 } from './parsed-shape.ts'
-import { type Schema, type ValidationResult, validate } from './standard-schema.ts'
+import {
+  type Schema,
+  type ValidationResult,
+  validate,
+  validateAsWritten,
+} from './standard-schema.ts'
 
 /** Builds what takes the place of an object that has lost fields. */
 type Replace = (rest: Fields, omitted: Fields) => Fields
-/** Yields each value to parse, so that the same steps serve synchronous and asynchronous schemas. */
-type Search = Generator<unknown, unknown, ValidationResult>
+/** Yields each parse, so that the same steps serve synchronous and asynchronous schemas. */
+type Search = Generator<ValidationResult | Promise<ValidationResult>, unknown, ValidationResult>
 
 const keepRest: Replace = (rest) => rest
 const rejected: ValidationResult = { value: undefined, issues: [] }
@@ -45,19 +50,19 @@ export function validateOutgoing(
     return declaredSnapshot(codec, schema, codec.take(prepared, root), hasFields, validation)
   if (validation.issues !== null) return validation
   const declared = hasFields ? declaredNow(schema, data, validation.value) : data
-  return { value: declared === data ? prepared : codec.prepare(declared), issues: null }
+  return {
+    value: declared === data ? prepared : codec.preparePart(prepared, declared),
+    issues: null,
+  }
 }
 
 /** Returns the declared part of data that the schema has parsed synchronously. */
 export function declaredNow(schema: Schema, data: unknown, parsed: unknown): unknown {
   if (!lacksFields(data, parsed, 0)) return data
-  const search = declaredPart(data, parsed)
+  const search = declaredPart(schema, data, parsed)
   let step = search.next()
-  while (!step.done) {
-    const validation = validate(schema, step.value, 'value')
-    // Zod answers with a promise if a transform throws.
-    step = search.next(validation instanceof Promise ? rejected : validation)
-  }
+  // Zod answers with a promise if a transform throws.
+  while (!step.done) step = search.next(step.value instanceof Promise ? rejected : step.value)
   return step.value
 }
 
@@ -70,9 +75,9 @@ export async function declaredLater(schema: Schema, data: unknown): Promise<unkn
 
 async function searchLater(schema: Schema, data: unknown, parsed: unknown): Promise<unknown> {
   if (!lacksFields(data, parsed, 0)) return data
-  const search = declaredPart(data, parsed)
+  const search = declaredPart(schema, data, parsed)
   let step = search.next()
-  while (!step.done) step = search.next(await validate(schema, step.value, 'value'))
+  while (!step.done) step = search.next(await step.value)
   return step.value
 }
 
@@ -105,28 +110,32 @@ async function declaredSnapshot(
 }
 
 /** Finds what the receiver needs of `data` to get `parsed`, which lacks some of its fields. */
-function* declaredPart(data: unknown, parsed: unknown): Search {
+function* declaredPart(schema: Schema, data: unknown, parsed: unknown): Search {
   const givesParsed = ({ value, issues }: ValidationResult): boolean =>
     issues === null && isSameOutput(parsed, value)
   const rest = withoutAbsent(data, parsed, keepRest, 0)
   // A filtered list, for example, has no counterpart in the output that shows its fields.
   const isReshaped = lacksFields(rest, parsed, 0)
+  // Proxies are slow, and save a parse only after a rename, which gives the output a field of its own.
+  const trial = rest !== data && lacksFields(parsed, rest, 0) && withoutAbsentWatched(data, parsed)
 
   // Some libraries copy every field before they strip, so only the outcome shows what they need.
   let kept = data
   if (rest !== data) {
-    const trial = withoutAbsentWatched(data, parsed)
-    if (givesParsed(yield trial.view)) kept = rest
-    if (!isReshaped && (kept === rest || trial.isAllAskedFor())) return kept
+    const outcome = yield trial
+      ? validateAsWritten(schema, trial.view, 'value')
+      : validate(schema, rest, 'value')
+    if (givesParsed(outcome)) kept = rest
+    if (!isReshaped && (kept === rest || (trial && trial.isAllAskedFor()))) return kept
   }
 
   // Outputs also differ by a random default, or cannot be compared. A field that is never read is not the cause.
   const reads = new FieldReads(kept, parsed)
-  const { value, issues } = yield reads.view
+  const { value, issues } = yield validateAsWritten(schema, reads.view, 'value')
   if (issues === null) return reads.needed(value)
 
   // The schema cannot parse a proxy, as with `structuredClone`.
-  return kept !== rest && givesParsed(yield rest) ? rest : kept
+  return trial && kept !== rest && givesParsed(yield validate(schema, rest, 'value')) ? rest : kept
 }
 
 /** Also tells whether the schema has missed every absent field, as after a rename. Then no field is unread. */
@@ -151,7 +160,7 @@ function withoutAbsentWatched(
 /** Copies only the containers that lose a field, so it returns `input` itself if the output has them all. */
 function withoutAbsent(input: unknown, output: unknown, replace: Replace, depth: number): unknown {
   if (input === output || typeof input !== 'object' || depth === depthMax) return input
-  if (isPlainObject(input))
+  if (!Array.isArray(input) && isPlainObject(input))
     return isPlainObject(output) ? fieldsWithoutAbsent(input, output, replace, depth) : input
   const [items, others] = [itemsOf(input), itemsOf(output)]
   if (items === null || others?.length !== items.length) return input
@@ -170,8 +179,13 @@ function fieldsWithoutAbsent(
   for (const name in input) {
     const field = input[name]
     if (Object.hasOwn(output, name)) {
-      rest[name] = withoutAbsent(field, output[name], replace, depth + 1)
-      isChanged ||= !Object.is(rest[name], field)
+      // See `lacksFields` for why this is not `output[name]`.
+      const kept =
+        typeof field === 'object'
+          ? withoutAbsent(field, Reflect.get(output, name), replace, depth + 1)
+          : field
+      rest[name] = kept
+      isChanged ||= !Object.is(kept, field)
     } else {
       omitted ??= {}
       omitted[name] = field

@@ -10,12 +10,16 @@ export const depthMax = 1_000
 /** Whether `input` may have a field that `output` lacks. Every payload takes this walk, and most take no other. */
 export function lacksFields(input: unknown, output: unknown, depth: number): boolean {
   if (input === output || typeof input !== 'object' || depth === depthMax) return false
-  if (isPlainObject(input)) {
+  if (!Array.isArray(input) && isPlainObject(input)) {
     if (!isPlainObject(output)) return !isOpaque(output)
+    const others = Object.keys(output)
+    let at = 0
     for (const name in input) {
-      if (!Object.hasOwn(output, name)) return true
+      if (name !== others[at++] && !Object.hasOwn(output, name)) return true
       const field = input[name]
-      if (typeof field === 'object' && lacksFields(field, output[name], depth + 1)) return true
+      // With `output[name]`, V8 deoptimises this loop without end for some shapes (benchmark `deopts`).
+      if (typeof field === 'object' && lacksFields(field, Reflect.get(output, name), depth + 1))
+        return true
     }
     return false
   }
@@ -48,8 +52,14 @@ export function mapItems(
   items: readonly unknown[],
   change: (item: unknown, at: number) => unknown,
 ): unknown {
-  const changed = Array.from(items, change)
-  if (changed.every((item, at) => Object.is(item, items[at]))) return container
+  let changed: unknown[] | null = null
+  for (let at = 0; at < items.length; at++) {
+    const item = change(items[at], at)
+    if (changed === null && !Object.is(item, items[at]))
+      changed = Array.from({ length: at }, (_, index) => items[index])
+    changed?.push(item)
+  }
+  if (changed === null) return container
   if (types.isMap(container)) return new Map(changed as [unknown, unknown][])
   return types.isSet(container) ? new Set(changed) : changed
 }
@@ -95,6 +105,7 @@ export function isOpaque(output: unknown): boolean {
 
 /** Whether two outputs are known to be equal. */
 export function isSameOutput(one: unknown, other: unknown): boolean {
+  if (isSamePlainData(one, other, 0)) return true
   const texts: string[] = []
   for (const part of partsOf(one)) {
     if (isSealed(part)) return false
@@ -106,4 +117,37 @@ export function isSameOutput(one: unknown, other: unknown): boolean {
     texts.length === 0 ||
     isDeepStrictEqual(texts, partsOf(other).filter(isPrintable).map(String).toArray())
   )
+}
+
+/** Deeper data, and so a cycle, is left to the general comparison. */
+const plainDepthMax = 32
+
+/** Compares plain objects, arrays and dates in one walk (benchmark `payloads`). False for anything else. */
+function isSamePlainData(one: unknown, other: unknown, depth: number): boolean {
+  if (!isReference(one)) return Object.is(one, other)
+  if (!isReference(other) || depth === plainDepthMax) return false
+  const prototype: unknown = Object.getPrototypeOf(one)
+  if (prototype !== Object.getPrototypeOf(other)) return false
+  if (prototype === Date.prototype) return isDeepStrictEqual(one, other)
+  if (prototype !== Object.prototype && prototype !== Array.prototype) return false
+  // A transform may also keep a field of its input under a symbol, or on an array.
+  if (Object.getOwnPropertySymbols(one).length > 0) return false
+  return Array.isArray(one)
+    ? areSameItems(one, other as unknown[], depth + 1)
+    : areSameFields(one as Fields, other as Fields, depth + 1)
+}
+
+function areSameItems(one: readonly unknown[], other: readonly unknown[], depth: number): boolean {
+  if (one.length !== other.length || Object.values(one).length !== one.length) return false
+  for (let at = 0; at < one.length; at++)
+    if (!isSamePlainData(one[at], other[at], depth)) return false
+  return true
+}
+
+function areSameFields(one: Fields, other: Fields, depth: number): boolean {
+  const [names, values] = [Object.keys(other), Object.values(other)]
+  let at = 0
+  for (const name in one)
+    if (name !== names[at] || !isSamePlainData(one[name], values[at++], depth)) return false
+  return at === names.length
 }

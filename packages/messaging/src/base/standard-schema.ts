@@ -2,6 +2,7 @@ import { isError } from '@nodosum/kernel'
 import { formatPayloadPath } from '@nodosum/kernel/codec/internal'
 import { described } from '@nodosum/kernel/options/internal'
 import type { StandardSchemaV1 } from '@standard-schema/spec'
+import { fastestFormOf } from './hot-schemas.ts'
 
 /** A schema from any Standard Schema library, such as Zod, Valibot or ArkType. */
 export type Schema<Input = unknown, Output = Input> = StandardSchemaV1<Input, Output>
@@ -46,6 +47,16 @@ export function isSchema(value: unknown): value is Schema {
  * @param original what the sender passed, if it has class instances. The schema gets it as a library option
  */
 export function validate(
+  schema: Schema,
+  value: unknown,
+  root: string,
+  original?: unknown,
+): ValidationResult | Promise<ValidationResult> {
+  return validateAsWritten(fastestFormOf(schema), value, root, original)
+}
+
+/** Like `validate`, but never compiles the schema, so the fields that it reads do not change with its age. */
+export function validateAsWritten(
   schema: Schema,
   value: unknown,
   root: string,

@@ -1,11 +1,13 @@
 /// <reference lib="esnext.temporal" />
 /// <reference lib="esnext.date" />
 import { randomUUID } from 'node:crypto'
+import { inspect } from 'node:util'
 import * as fc from 'fast-check'
 import * as v from 'valibot'
 import { describe, expect, it } from 'vitest'
 import { z } from 'zod'
 import { declaredLater, declaredNow } from '../../src/base/declared-fields.ts'
+import { fastestFormOf, usesBeforeCompiling } from '../../src/base/hot-schemas.ts'
 import { type Schema, type ValidationResult, validate } from '../../src/base/standard-schema.ts'
 
 class Hidden {
@@ -24,8 +26,20 @@ function parse(schema: Schema, data: unknown): unknown {
   return value
 }
 
-const sent = (schema: Schema, data: unknown): unknown =>
+const sentOnce = (schema: Schema, data: unknown): unknown =>
   declaredNow(schema, data, parse(schema, data))
+
+/** A stored fingerprint must not depend on whether its schema was compiled yet. */
+function sent(schema: Schema, data: unknown): unknown {
+  const cold = sentOnce(schema, data)
+  for (let use = 0; use < usesBeforeCompiling; use++) fastestFormOf(schema)
+  const hot = sentOnce(schema, data)
+  expect([inspect(hot, { depth: 20 }), hot === data]).toEqual([
+    inspect(cold, { depth: 20 }),
+    cold === data,
+  ])
+  return hot
+}
 
 /** Returns all that a handler can learn from an output, except random ids. */
 function shown(output: unknown): unknown {
@@ -308,6 +322,16 @@ it.each<[string, z.ZodType, object, number]>([
     parses += 1
     return given
   }, inner)
-  expect(sent(schema, data)).toBe(data)
+  expect(sentOnce(schema, data)).toBe(data)
   expect(parses).toBe(expected)
+})
+
+it.each<[string, (note: unknown) => unknown]>([
+  ['under a symbol', (note) => ({ [Symbol.for('note')]: note })],
+  ['on an array', (note) => Object.assign([], { note })],
+  ['in a date', (note) => new Date(Number(note ?? 0))],
+])('keeps a field that the output has only %s', (_, hide) => {
+  const row = z.object({ id: z.number(), note: z.number().optional() })
+  const schema = row.transform(({ note }) => ({ id: hide(note) }))
+  expect(sent(schema, { id: 1, note: 5, hash: 'secret' })).toEqual({ id: 1, note: 5 })
 })
