@@ -136,8 +136,10 @@ it('names the wrong database as a cause of a missing table', async () => {
   )
 })
 
-it('checks a connection once, within the statement that stores the job', async () => {
+it('checks a connection once, within a statement of the call', async () => {
   const pool = await poolWithTables(1)
+  // The functions for inserts check it each time, at almost no cost.
+  await pool.query('REVOKE ALL ON ALL FUNCTIONS IN SCHEMA nodosum FROM PUBLIC')
   const client = clientOn(pool)
   await client.enqueue(mail.send, null)
   const transaction = await pool.connect()

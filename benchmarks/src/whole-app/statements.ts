@@ -4,7 +4,7 @@ import type pg from 'pg'
 /** The first that fits names the statement. */
 const kinds: Readonly<Record<string, RegExp>> = {
   shop: /\bshop_(orders|handled)\b|^(BEGIN|COMMIT)$/,
-  enqueue: /INSERT INTO \S+\.messages\b/,
+  enqueue: /INSERT INTO \S+\.messages\b|FROM \S+\.add_jobs_/,
   claim: /FOR UPDATE SKIP LOCKED.*UPDATE \S+\.messages\b/s,
   poll: /\bheads AS\b/,
   ack: /^WITH gone AS \(DELETE FROM \S+\.messages\b/,

@@ -31,6 +31,9 @@ const refusedByLibrary =
 const requireTransaction = 'LOCK TABLE pg_catalog.pg_am IN ACCESS SHARE MODE'
 const noActiveTransaction = '25P01'
 
+/** undefined_function and insufficient_privilege */
+const uncallable = /^(42883|42501)$/
+
 /** Runs a statement with a deadline. */
 interface Runner {
   run(
@@ -278,7 +281,7 @@ export class BoundTransaction {
     // Nothing of the caller's, such as a ROLLBACK, comes between a mark and a statement that is sent behind it.
     const followsMark = start.hasRows === null
     let refusal = endedError
-    const database = this.#toCheck(required)
+    const database = this.#toCheck(required, text)
     try {
       const all = await this.#runGuarded(runner, text, values, own, after, database)
       if (database !== null) this.#session.database = database.id
@@ -295,6 +298,8 @@ export class BoundTransaction {
     } catch (error) {
       own.error = error as Error
       const sqlState = sqlStateOf(error)
+      // An operator may have dropped the functions, or restored an older backup. Later calls do without them.
+      if (database?.call !== undefined && uncallable.test(sqlState ?? '')) required?.calls.clear()
       if (sqlState === noActiveTransaction) refusal = idleError
       else if (sqlState === otherDatabaseState && required !== null) {
         refusal = () => otherDatabaseError(required)
@@ -310,11 +315,13 @@ export class BoundTransaction {
     throw start.error
   }
 
-  #toCheck(required: RequiredDatabase | null): Guard['database'] {
+  #toCheck(required: RequiredDatabase | null, text: string): Guard['database'] {
     if (required === null) return null
-    const { schema, id } = required
+    const { schema, id, calls } = required
     if (id === null) void required.reread()
-    return id === null || id === this.#session.database ? null : { schema, id }
+    const call = calls.get(text)
+    if (id === null || (call === undefined && id === this.#session.database)) return null
+    return { schema, id, call }
   }
 
   #runGuarded(

@@ -10,7 +10,7 @@ import type { PostgresConnection } from './postgres-connection.ts'
 import { readOnlyState, rethrowIdempotent, sqlStateOf } from './postgres-errors.ts'
 
 const noPrivilegeState = '42501'
-/** That of the error which `clusterSql` raises. */
+/** That of the error which `keylessClusterSql` raises. */
 const undefinedObjectState = '42704'
 /** An earlier statement has aborted the transaction. */
 const abortedState = '25P02'
@@ -69,6 +69,15 @@ async function read(
     facts: own?.facts ?? null,
     atMs: Date.now(),
   }
+}
+
+/**
+ * The parameter `$1` for a client without keys. It fails its statement if the cluster has begun to encrypt. No earlier
+ * reading could show that, and a call cannot wait for one before its caller's COMMIT.
+ */
+export function keylessClusterSql(schema: string): string {
+  return `coalesce((SELECT current_setting(known_cluster || ' requires payloadKeys') FROM ${schema}.known_clusters
+      WHERE known_cluster = $1::text AND is_encrypted), $1::text)`
 }
 
 /** Before the first server has started, any name may be right. */
@@ -157,15 +166,10 @@ export class ClusterRecord {
     return this.#isServer && this.#lacksKeys ? missingKeysError(this.#process) : null
   }
 
-  /**
-   * The parameter `$1`, for a statement that stores a payload. Without keys, it fails the statement if the cluster has
-   * begun to encrypt. No earlier reading could show that, and a call cannot wait for one before its caller's COMMIT.
-   */
+  /** The parameter `$1`, for a statement that stores a payload. */
   get clusterSql(): string {
     const { schema, hasKeys } = this.#process
-    if (hasKeys || this.#isServer) return '$1::text'
-    return `coalesce((SELECT current_setting(known_cluster || ' requires payloadKeys') FROM ${schema}.known_clusters
-      WHERE known_cluster = $1::text AND is_encrypted), $1::text)`
+    return hasKeys || this.#isServer ? '$1::text' : keylessClusterSql(schema)
   }
 
   /**

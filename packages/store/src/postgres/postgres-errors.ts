@@ -5,9 +5,12 @@ import { safeCause, withoutValues } from './client-text.ts'
 const diskFull = '53100'
 export const tableMissingState = '42P01'
 
+/** A missing table, function or schema. */
+const objectMissing = /^(42P01|42883|3F000)$/
+
 /** Creating the tables in another database would only hide the mistake. */
-const tableMissingRemedy =
-  ": pass only transactions of the store's database; if that one lacks the table, call createPostgresTables(client) again"
+const objectMissingRemedy =
+  ": pass only transactions of the store's database; if that one lacks the tables, call createPostgresTables(client) again"
 
 /** Poolers report all their errors as protocol_violation or internal_error, so only the text tells them apart. */
 const poolerStates = /^(08P01|XX000)$/
@@ -143,7 +146,7 @@ export function postgresError(error: unknown, values: readonly unknown[] = []): 
     matchLengths[known === undefined || aboutData.test(state ?? '') ? 'other' : 'known']
   const reason = withoutValues(texts.find(Boolean) ?? code ?? String(error), values, length, code)
   const cause = safeCause(error, reason)
-  const remedy = state === tableMissingState ? tableMissingRemedy : ''
+  const remedy = objectMissing.test(state ?? '') ? objectMissingRemedy : ''
   const text = `PostgreSQL: ${reason}${remedy}`
   if (state === diskFull) return new NodosumError('ERR_NODOSUM_STORE_FULL', text, { cause })
   return storeFailed(classOf(known ?? {}) ?? 'permanent', text, cause)

@@ -6,6 +6,7 @@
  * index is the exception: see `onlineSql`. Every migration must also succeed if its objects exist without its record.
  */
 
+import { hasInsertFunctionsSql, insertFunctions } from './insert-functions.ts'
 import {
   describeObject,
   hasJobTablesSql,
@@ -28,6 +29,7 @@ import {
   unlistedIndex,
 } from './online-indexes.ts'
 import { ownIdFunction } from './own-id-function.ts'
+import { hasRateColumnSql } from './rate-column.ts'
 
 /** The value in the table `version`. A node refuses a higher one. */
 export const postgresVersion = 2
@@ -315,8 +317,6 @@ const groupColumns = `  -- A hash of the job's group, its groupConcurrencyMax, i
 const rateColumn = `  -- The max and perMs of the job's groupRate. A third element says that its start has been counted.
   ALTER TABLE nodosum.messages ADD IF NOT EXISTS group_rate int[];`
 
-export const hasRateColumnSql: string = hasColumnSql('messages', 'group_rate')
-
 const clustersTable = `  -- The clusters whose servers have used these tables, and whether they have payloadKeys.
   -- A role that may only insert jobs must see them too.
   IF to_regclass('nodosum.known_clusters') IS NULL THEN
@@ -405,6 +405,7 @@ export const migrations: readonly Migration[] = [
     creates: [hasColumnSql('known_clusters', 'facts'), factsColumn],
   }),
   recordedMigration(14, 'rates', { creates: [hasRateColumnSql, rateColumn] }),
+  recordedMigration(15, 'inserts', { creates: [hasInsertFunctionsSql, insertFunctions] }),
 ]
 
 export function fileOf({ number, name }: Migration): string {

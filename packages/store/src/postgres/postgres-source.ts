@@ -12,6 +12,7 @@ import { type CallOptions, callDuration, checkCallOptions } from '@nodosum/kerne
 import { BoundTransaction, otherDatabaseError } from './bound-transaction.ts'
 import { adaptToClient } from './client-probe.ts'
 import { ClusterRecord, type Role, readAsClient, recordMove } from './cluster-record.ts'
+import { canCallInsertsSql, insertCalls } from './insert-functions.ts'
 import { finishMigrations } from './late-migrations.ts'
 import { PostgresConnection } from './postgres-connection.ts'
 import { rethrowIdempotent } from './postgres-errors.ts'
@@ -169,11 +170,13 @@ export function postgresStore(
       // A read-only database cannot be repaired yet, and must still open.
       // In a caller's transaction, the check would keep its lock, and conflict with other serializable enqueues.
       if (transaction === undefined) await watch.check().catch(() => undefined)
+      const { canCallInserts, ...server } = await readServer(reader, schema)
+      const settings = { ...server, schema, clusterSql: record.clusterSql }
+      if (!canCallInserts) database.calls.clear()
+      else for (const [text, call] of insertCalls(settings)) database.calls.set(text, call)
       const store = new PostgresStore(connection, {
-        ...(await readServer(reader, schema)),
+        ...settings,
         record,
-        clusterSql: record.clusterSql,
-        schema,
         cluster,
         handledKeptMs,
         jobLeaseMs,
@@ -347,10 +350,11 @@ async function prepareClient(connection: PostgresConnection, logger?: Logger): P
 async function readServer(
   connection: PostgresConnection,
   schema: string,
-): Promise<Record<'isUtf8' | 'hasLz4' | 'hasRates', boolean>> {
+): Promise<Record<'isUtf8' | 'hasLz4' | 'hasRates' | 'canCallInserts', boolean>> {
   const [row] = await connection.run(`SELECT current_setting('server_encoding') AS encoding,
     (SELECT name FROM pg_settings WHERE name = 'default_toast_compression' AND 'lz4' = ANY (enumvals)) AS compression,
-    ${rateColumnSql(schema)}`)
+    ${rateColumnSql(schema)}, (SELECT 1 WHERE ${canCallInsertsSql(schema)}) AS inserts`)
   const [hasLz4, hasRates] = [row?.compression != null, row?.rates != null]
-  return { isUtf8: row?.encoding === 'UTF8', hasLz4, hasRates }
+  const canCallInserts = hasRates && row?.inserts != null
+  return { isUtf8: row?.encoding === 'UTF8', hasLz4, hasRates, canCallInserts }
 }

@@ -1,13 +1,15 @@
 import type { DatabaseClient, Placement } from '@nodosum/kernel'
+import { hasColumnSql } from './online-indexes.ts'
 import type { PostgresConnection } from './postgres-connection.ts'
 import { storeFailed } from './postgres-errors.ts'
-import { hasRateColumnSql } from './postgres-schema.ts'
 import type { SqlSettings } from './postgres-sql.ts'
 
 /** Formats the column as an array literal. */
 export function rateValueOf(limit: Placement['groupLimit']): string | undefined {
   return limit?.rate && `{${limit.rate.max},${Math.ceil(limit.rate.perMs)}}`
 }
+
+export const hasRateColumnSql: string = hasColumnSql('messages', 'group_rate')
 
 export function rateColumnSql(schema: string): string {
   return `(SELECT 1 WHERE ${hasRateColumnSql.replaceAll('nodosum', schema)}) AS rates`

@@ -18,6 +18,7 @@ const databases = new WeakMap<object, Map<string, StoreDatabase>>()
 export class StoreDatabase implements RequiredDatabase {
   readonly schema: string
   id: DatabaseId | null = null
+  readonly calls: Map<string, string> = new Map()
   readonly #client: DatabaseClient
   readonly #timeoutMs: number
   #reading: Promise<unknown> | null = null

@@ -11,6 +11,8 @@ import { splitStatement } from './text-mode.ts'
 /** The condition for a write that may run in a caller's transaction. One that takes a JSON batch needs none. */
 export const whileOpen = "'transaction' <> 'ended'"
 
+/** A migration has this name in its text, where the word nodosum stands for the schema. */
+const marksSetting = 'job_transaction.marks'
 const markLength = 12
 /** The setting keeps the first mark and the last 256. Those between them count as present. */
 const recentLength = 256 * markLength
@@ -38,6 +40,8 @@ export interface RequiredDatabase {
   readonly schema: string
   /** Null until the store's own client has answered. */
   readonly id: DatabaseId | null
+  /** By the text of a statement, the call of a function in the schema that runs its guarded form. See `insertCalls`. */
+  readonly calls: Map<string, string>
   /** Asks that client again. Never rejects, but resolves with the error. */
   reread(): Promise<unknown>
 }
@@ -76,8 +80,16 @@ export interface Guard {
   readonly transactionId: string
   readonly wantsId: boolean
   /** Null if the statement need not check its database. */
-  readonly database: { readonly schema: string; readonly id: DatabaseId } | null
+  readonly database: {
+    readonly schema: string
+    readonly id: DatabaseId
+    /** Takes the place of the statement. It always checks the database, and returns the id. */
+    readonly call: string | undefined
+  } | null
 }
+
+/** The number of parameters that a guard with a database adds. All are text. */
+export const guardParameters = 6
 
 /** Rewrites one of the store's statements. Pass its result to `readGuarded`. */
 export function guardStatement(
@@ -85,16 +97,24 @@ export function guardStatement(
   values: readonly unknown[],
   { adds, requires, transactionId, wantsId, database }: Guard,
 ): [string, unknown[]] {
-  const [added, required, marker] = [1, 2, 3].map((at) => `$${values.length + at}::text`)
   const all = [...values, adds, requires, transactionId]
-  const check = database === null ? '' : `, ${databaseCheck(database.schema, all.length)}`
   if (database !== null) all.push(database.id.database, database.id.server, database.id.stored)
+  return [database?.call ?? guardedSql(text, values.length, wantsId, database?.schema), all]
+}
+
+/**
+ * @param count the number of the statement's own parameters
+ * @param schema the store's, if the statement must check its database
+ */
+export function guardedSql(text: string, count: number, wantsId: boolean, schema?: string): string {
+  const [added, required, marker] = [1, 2, 3].map((at) => `$${count + at}::text`)
+  const check = schema === undefined ? '' : `, ${databaseCheck(schema, count + 3)}`
   const caller = `caller AS MATERIALIZED (
     SELECT xid, strpos(marks, ${required}) > 0
       OR (length(marks) > ${recentLength} AND ${required} COLLATE "C" BETWEEN marks AND substr(marks, ${markLength + 1})) AS is_open${check}
-    FROM (SELECT txid_current_if_assigned() AS xid, set_config('nodosum.marks',
+    FROM (SELECT txid_current_if_assigned() AS xid, set_config('${marksSetting}',
         left(marks, ${markLength}) || right(substr(marks, ${markLength + 1}), ${recentLength}), true) AS marks
-      FROM concat(current_setting('nodosum.marks', true), ${added}) AS marks) AS marked)`
+      FROM concat(current_setting('${marksSetting}', true), ${added}) AS marks) AS marked)`
   const isOpen = '(SELECT is_open FROM caller)'
   const { queries, main, hasRows } = splitStatement(
     text
@@ -110,7 +130,7 @@ export function guardStatement(
     ? `, found.* FROM caller LEFT JOIN (SELECT 'row'::text AS present, * FROM guarded) AS found ON true`
     : ' FROM caller'
   const head = queries.replace(/WITH( RECURSIVE)?/, (start) => `${start} ${caller},`)
-  return [`${head} guarded AS (${main}) SELECT ${state}${from}`, all]
+  return `${head} guarded AS (${main}) SELECT ${state}${from}`
 }
 
 /** `id` is that of the transaction. It is empty if it was not wanted, or if the client returns no rows. */
