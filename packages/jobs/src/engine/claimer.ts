@@ -15,8 +15,8 @@ const largeClaimBytes = 1_048_576
 /** How long a claim lasts that only gives its jobs a new route. */
 const rerouteLeaseMs = 30_000
 const claimRetryMs = 500
-/** A claim that follows a wake-up finds its job within this time. */
-const promptMs = 50
+/** A claim that follows a wake-up finds its job within this time, also after a commit and the pause of a burst. */
+const promptMs = 100
 
 export interface ClaimerDependencies
   extends Pick<

@@ -14,10 +14,10 @@ const wokenMax = 4
 /** How many other workers a wake-up names, to which a busy worker passes it on. */
 const fallbacksMax = 8
 /**
- * After a wake-up for this many jobs, the next one waits this long, unless a job has a higher priority. The workers
- * then need fewer statements per job (benchmark `postgres-jobs`).
+ * After this many jobs, at once or within about `windowMs`, the next wake-up waits for `pauseMs`, unless a job has a
+ * higher priority. The workers then need fewer statements per job (benchmarks `postgres-jobs` and `transactions`).
  */
-const burst = { jobs: 32, pauseMs: 20 }
+const burst = { jobs: 32, windowMs: 200, pauseMs: 20 }
 /**
  * A node with a free slot has this long to begin its own claim for a single job, before it wakes another. Getting the slot takes
  * some turns of the event loop, however long they are on a starved machine.
@@ -57,6 +57,8 @@ export class QueueWorkers implements Route, CreditUser {
   readonly #news = { count: 0, priority: 0, isUncommitted: false }
   /** The pause that follows the last wake-up, on the monotonic clock, and the priority of that wake-up. */
   #pause = { untilMs: 0, priority: 0 }
+  /** The jobs of earlier wake-ups, of which older ones count less. */
+  #recent = { jobs: 0, atMs: 0 }
   #waking: TimerHandle | null = null
 
   constructor(name: QueueName, onSlots: () => void, dependencies: QueueWorkersDependencies) {
@@ -183,9 +185,12 @@ export class QueueWorkers implements Route, CreditUser {
     }
     this.cancelWakeUp()
     // During a burst the workers take turns, because all that are woken together claim the same jobs.
-    const isInBurst =
-      this.#pause.untilMs > 0 && scheduler.nowMs() < this.#pause.untilMs + burst.pauseMs
-    this.#pause = { untilMs: count < burst.jobs ? 0 : scheduler.nowMs() + burst.pauseMs, priority }
+    const nowMs = scheduler.nowMs()
+    const isInBurst = this.#pause.untilMs > 0 && nowMs < this.#pause.untilMs + burst.pauseMs
+    const jobs = count + this.#recent.jobs * Math.exp((this.#recent.atMs - nowMs) / burst.windowMs)
+    // With the limit, a large batch does not delay the single jobs after it.
+    this.#recent = { jobs: Math.min(jobs, burst.jobs), atMs: nowMs }
+    this.#pause = { untilMs: jobs < burst.jobs ? 0 : nowMs + burst.pauseMs, priority }
     const all = this.#all.filter((node) => node !== self && storePeers().includes(node))
     const first = this.#turn++ % all.length
     const peers = [...all.slice(first), ...all.slice(0, first)]

@@ -4,7 +4,7 @@ import type { Wake } from '../../src/workers/job-channel.ts'
 import { QueueWorkers, type QueueWorkersDependencies } from '../../src/workers/queue-workers.ts'
 import { virtualTime } from '../virtual-time.ts'
 
-it('delays a wake-up only after a burst, and never for a higher priority', async () => {
+function oneQueue() {
   const { scheduler, advance } = virtualTime()
   const counts: number[] = []
   const trySend = (_: string, { count }: Wake) => counts.push(count) && 'accepted'
@@ -24,6 +24,11 @@ it('delays a wake-up only after a burst, and never for a higher priority', async
       workers.notify({ count: 1, priority, isUncommitted: false })
     await advance(1)
   }
+  return { counts, enqueue, advance }
+}
+
+it('delays a wake-up only after a burst, and never for a higher priority', async () => {
+  const { counts, enqueue, advance } = oneQueue()
   for (const jobs of [1, 2, 50, 30, 30]) await enqueue(jobs)
   expect(counts).toEqual([1, 2, 50])
   await advance(20)
@@ -33,4 +38,23 @@ it('delays a wake-up only after a burst, and never for a higher priority', async
   expect(counts.slice(4)).toEqual([4])
   await advance(100)
   expect(counts).toHaveLength(5)
+})
+
+it('batches jobs that arrive one by one at a high rate, and announces each once', async () => {
+  const { counts, enqueue, advance } = oneQueue()
+  for (let job = 0; job < 1_000; job++) await enqueue(1)
+  await advance(20)
+  expect(counts.length).toBeLessThan(100)
+  expect(counts.reduce((sum, count) => sum + count)).toBe(1_000)
+})
+
+it('delays no job at 100 a second, also soon after a large batch', async () => {
+  const { counts, enqueue, advance } = oneQueue()
+  await enqueue(10_000)
+  await advance(100)
+  for (let job = 1; job <= 300; job++) {
+    await enqueue(1)
+    expect(counts).toHaveLength(1 + job)
+    await advance(9)
+  }
 })
