@@ -1,6 +1,7 @@
 /** graphile-worker, with the batching options of https://worker.graphile.org/docs/performance. */
 import { Logger, makeWorkerUtils, type Runner, type RunnerOptions, run } from 'graphile-worker'
 import pg from 'pg'
+import { inTransactions } from '../src/jobs/event-queue.ts'
 import { type Job, type JobQueue, postgresUrl, workerSlots } from '../src/jobs/job-queue.ts'
 
 const identifier = 'benchmark'
@@ -31,6 +32,17 @@ export const jobQueue: JobQueue = {
     pgPool.on('error', console.error).on('connect', (client) => client.on('error', console.error))
     const runner = await startRunner({ pgPool }, handle)
     return (job, jobKey) => runner.addJob(identifier, job, jobKey === undefined ? {} : { jobKey })
+  },
+}
+
+/** Its documentation advises the SQL function for a transaction. */
+export const inTransaction: JobQueue = {
+  ...jobQueue,
+  async startProducer(settings) {
+    await jobQueue.startProducer(settings)
+    return inTransactions(settings, (job, client) =>
+      client.query('SELECT graphile_worker.add_job($1, $2::json)', [identifier, job]),
+    )
   },
 }
 

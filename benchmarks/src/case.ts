@@ -31,6 +31,7 @@ export interface Case {
     | 'statements/event'
     | '% of a core'
     | 'of the ideal'
+    | 'times'
     | 's'
     | 'KiB'
     | 'MiB'

@@ -7,6 +7,8 @@ import { eventCases } from './jobs/event-cases.ts'
 import { jobSubjects } from './jobs/job-subjects.ts'
 import { rateCases } from './jobs/rate-cases.ts'
 import { postgresProgram } from './jobs/servers.ts'
+import { transactionCases } from './jobs/transaction-cases.ts'
+import { busyCases, casesWithFloors, deoptCase, payloadCases } from './payloads/cases.ts'
 import type { SchedulesWork, TenantsWork, Work } from './subject.ts'
 
 type Measure = Pick<Case, 'unit' | 'work'>
@@ -317,6 +319,9 @@ export const cases: readonly Case[] = [
   ...casesOf('h2-traced', { 'request-64': requests(64), oneway }),
   ...casesOf('local', { latency: steadyLatency }, { group: 'local-latency' }),
   ...casesOf('rtt50', { latency: steadyLatency }, { group: 'rtt50-latency' }),
+  ...payloadCases,
+  ...busyCases,
+  deoptCase,
   ...linkCases,
   ...restCases(''),
   idleStoreCase(''),
@@ -338,6 +343,7 @@ export const cases: readonly Case[] = [
   ...jobCases,
   ...callCases,
   ...eventCases,
+  ...transactionCases,
   ...childrenCases,
   ...rateCases,
   ...redisCases,
@@ -377,8 +383,13 @@ export function casesWithBaseline(release: string): Case[] {
         },
       ),
     ),
-    ...[...jobCases, ...deadJobCases]
-      .filter(({ subject }) => subject === 'sqlite' || subject === 'postgres')
+    ...casesWithFloors.map((one) => ({
+      ...one,
+      name: `baseline-${one.name}`,
+      subject: `${one.subject}&release=${encodeURIComponent(facade)}`,
+    })),
+    ...[...jobCases, ...deadJobCases, ...transactionCases]
+      .filter(({ subject }) => /^(sqlite|postgres|postgres-transaction-order-.*)$/.test(subject))
       .map((one) => ({
         ...one,
         name: `baseline-${one.name}`,

@@ -5,6 +5,8 @@ import { callGoals } from './jobs/call-cases.ts'
 import { childrenGoals } from './jobs/children-cases.ts'
 import { eventGoals } from './jobs/event-cases.ts'
 import { rateGoals } from './jobs/rate-cases.ts'
+import { transactionGoals } from './jobs/transaction-cases.ts'
+import { payloadGoals } from './payloads/cases.ts'
 import { type CaseResult, median, quantile } from './statistics.ts'
 
 /** The release that the goals compare with. */
@@ -345,7 +347,9 @@ export const goals: readonly Goal[] = [
     aim: 1,
   },
   ...callGoals,
+  ...payloadGoals,
   ...eventGoals,
+  ...transactionGoals,
   ...childrenGoals,
   ...rateGoals,
   {

@@ -105,7 +105,8 @@ async function runRounds(
       const { name, subject, link, work } = run.one
       if (work.kind === 'cluster' || work.kind === 'start' || work.kind === 'subscriptions') return
       // Process start-up dominates a brief run, so there the cases of a subject share their processes.
-      const key = isBrief ? `${subject} ${link}` : name
+      // So do the sizes of orders, as in an application.
+      const key = isBrief || work.kind === 'orders' ? `${subject} ${link}` : name
       if (work.kind === 'jobs') {
         run.processes = jobClusters.get(key) ?? (await JobCluster.start(subject, isBuilt, postgres))
         jobClusters.set(key, run.processes)

@@ -6,6 +6,8 @@ import { callCases } from './jobs/call-cases.ts'
 import { childrenCases } from './jobs/children-cases.ts'
 import { eventCases } from './jobs/event-cases.ts'
 import { rateCases } from './jobs/rate-cases.ts'
+import { transactionCases } from './jobs/transaction-cases.ts'
+import { busyCases, deoptCase, payloadCases } from './payloads/cases.ts'
 import type { Report } from './statistics.ts'
 
 const product = (subjects: readonly string[], works: readonly string[]): string[] =>
@@ -18,6 +20,9 @@ export type Part =
   | 'link-large'
   | 'loopback'
   | 'typed'
+  | 'payloads'
+  | 'busy'
+  | 'deopts'
   | 'latency'
   | 'idle'
   | 'start'
@@ -32,6 +37,7 @@ export type Part =
   | 'tenants'
   | 'schedules'
   | 'events'
+  | 'transactions'
   | 'children'
   | 'rates'
   | 'jetstream'
@@ -46,6 +52,9 @@ const casesByPart: Readonly<Record<Part, readonly string[]>> = {
     ['oneway', 'request-64'],
   ),
   typed: product(['h2', 'quic'], ['object-64', 'contract-64']),
+  payloads: payloadCases.map(({ name }) => name),
+  busy: busyCases.map(({ name }) => name),
+  deopts: [deoptCase.name],
   latency: product(['h2', 'quic', 'nats-tls', 'local', 'rtt50'], ['latency']),
   idle: ['idle', 'idle-admin', 'idle-50', 'idle-statements'],
   start: ['start', 'memory', 'pg-memory'],
@@ -72,6 +81,7 @@ const casesByPart: Readonly<Record<Part, readonly string[]>> = {
   tenants: ['limited-tenant', 'small-tenants', 'small-tenants-alone'],
   schedules: ['stored-schedules-idle', 'stored-schedules-due', 'declared-schedules-idle'],
   events: eventCases.map(({ name }) => name),
+  transactions: transactionCases.map(({ name }) => name),
   children: childrenCases.map(({ name }) => name),
   rates: rateCases.map(({ name }) => name),
   jetstream: ['h2-stored-64', 'jetstream-stored-64'],

@@ -47,6 +47,12 @@ export async function runWork(client: Client, work: Work): Promise<Sent> {
     const call = offered(client, work.kind === 'contract' ? 'call' : 'requestObject')
     return keepInFlight(work, () => call(work.bytes))
   }
+  if (work.kind === 'orders') return keepInFlight(work, offered(client, 'orderCall')(work))
+  if (work.kind === 'busy') {
+    const startedNs = process.hrtime.bigint()
+    const result = await offered(client, 'busy')(work)
+    return { ...result, startedNs, endedNs: process.hrtime.bigint(), more: {} }
+  }
   if (work.kind === 'lock') {
     const lock = offered(client, 'lock')
     return keepInFlight(work, (caller) => lock(`lock-${caller}`))

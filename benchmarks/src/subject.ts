@@ -18,6 +18,8 @@ export type Work =
       readonly bytes: number
       readonly inFlight: number
     }
+  | OrdersWork
+  | BusyWork
   | JobsWork
   | SparseJobsWork
   | SchedulesWork
@@ -60,6 +62,24 @@ export type Work =
   | { readonly kind: 'start'; readonly entry?: string | undefined; readonly restMs?: number }
   /** A subject-specific measurement over `count` items. */
   | { readonly kind: 'own'; readonly count: number }
+
+/** Typed requests with a fixed number in flight. Each sends an order, and gets it back. */
+export interface OrdersWork {
+  readonly kind: 'orders'
+  readonly ms: number
+  readonly inFlight: number
+  readonly items: number
+  /** Whether the order has fields that its schema does not declare. */
+  readonly hasExtra: boolean
+}
+
+/** One node calls random peers with orders at random times, and half of all calls come in. Only that node is measured. */
+export interface BusyWork {
+  readonly kind: 'busy'
+  readonly ms: number
+  readonly items: number
+  readonly perSecond: number
+}
 
 /** Each of `nodes` processes opens `lanesPerPeer` new lanes to every other. */
 export interface LanesWork {
@@ -166,6 +186,10 @@ export interface Client {
   requestObject?(bytes: number): Promise<unknown>
   /** Sends the same object through a contract, which validates the payload and the reply. */
   call?(bytes: number): Promise<unknown>
+  /** Returns a function that makes one call of the workload. */
+  orderCall?(work: OrdersWork): () => Promise<unknown>
+  /** Resolves with the number of calls, and the CPU time for each. */
+  busy?(work: BusyWork): Promise<{ readonly count: number; readonly value: number }>
   /** Acquires and releases a lock. */
   lock?(name: string): Promise<unknown>
   own?(count: number): Promise<OwnResult>

@@ -23,6 +23,13 @@ const subjects: Readonly<Record<string, Load>> = {
     return (await import('./whole-node.ts')).nodesOver('h2')
   },
 
+  // Nested payloads.
+  orders: async (settings) => {
+    const { nodosumOrders, orderCalls } = await orders()
+    return orderCalls(nodosumOrders(settings), settings)
+  },
+  deopts: async () => (await import('./payloads/deopts.ts')).deopts,
+
   local: async () => (await import('./latency-subjects.ts')).withinOneNode,
   rtt50: async () => (await import('./latency-subjects.ts')).overDelayedLink,
 
@@ -66,6 +73,8 @@ const subjects: Readonly<Record<string, Load>> = {
   // Competing products.
   'nats-tls': async (_, host) => (await peer('nats')).nats('tls', host),
   nats: async () => (await peer('nats')).nats('plain'),
+  'nats-orders': async (settings) =>
+    (await orders()).orderCalls((await peer('nats-orders')).natsOrders, settings),
   jetstream: async () => (await peer('jetstream')).natsJetstream,
   etcd: async () => (await peer('etcd')).etcd,
   redis: async () => (await peer('redis')).redis,
@@ -73,6 +82,7 @@ const subjects: Readonly<Record<string, Load>> = {
   grpc: async () => (await peer('grpc')).grpc,
 }
 
+const orders = () => import('./payloads/order-calls.ts')
 const sessions = () => import('./session-lanes.ts')
 const transports = () => import('./transport-subjects.ts')
 const h2 = () => import('./h2-node.ts')

@@ -7,7 +7,7 @@ import { eventCallers } from './event-queue.ts'
 import { jobSubjects } from './job-subjects.ts'
 
 const compared = Object.entries(jobSubjects).filter(
-  ([, { subscribers }]) => subscribers !== undefined,
+  ([, { subscribers, hasOrders }]) => subscribers !== undefined && !hasOrders,
 )
 const counted = (['emit', 'emit-id'] as const).flatMap((script) =>
   [1, 10].map((subscribers) => ({ script, subscribers })),

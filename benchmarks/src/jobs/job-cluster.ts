@@ -58,14 +58,20 @@ export class JobCluster {
     isBuilt: boolean,
     postgres: SharedPostgres,
   ): Promise<JobCluster> {
-    const { server, subscribers, snapshotJobs = 0, retriedJobs = 0 } = jobSubjectNamed(subject)
+    const {
+      server,
+      subscribers,
+      hasOrders,
+      snapshotJobs = 0,
+      retriedJobs = 0,
+    } = jobSubjectNamed(subject)
     const cluster = new JobCluster(subject, isBuilt)
     try {
       cluster.#warmUpJobs = snapshotJobs + retriedJobs
       if (snapshotJobs > 0) cluster.#server = await startPostgresWithSnapshot()
       else if (server === 'redis') cluster.#server = await startRedis()
-      // Events are compared by CPU time, which on a shared server includes the other cases' polls and vacuums.
-      else if (subscribers !== undefined) cluster.#server = await startPostgres()
+      // These are compared by CPU time, which on a shared server includes the other cases' polls and vacuums.
+      else if (subscribers !== undefined || hasOrders) cluster.#server = await startPostgres()
       else if (server !== null) cluster.#server = await postgres.createDatabase()
       await cluster.#startRole('producer', 'start-producer')
       await Promise.all(workerNames.map((name) => cluster.#startRole(name, 'start-worker')))

@@ -3,6 +3,7 @@
 export interface Job {
   readonly id: number
   readonly text: string
+  readonly order?: unknown
 }
 
 export interface QueueSettings {
@@ -18,6 +19,8 @@ export interface QueueSettings {
   readonly poolIdleMs?: number
   /** A worker has Nodosum's default of 5 slots instead of `workerSlots`. */
   readonly hasDefaultSlots?: boolean | undefined
+  /** A producer's transaction also inserts a row of the app. */
+  readonly writesRow?: boolean
 }
 
 /** Resolves when the job is stored. The queue deduplicates by `ownId`. */

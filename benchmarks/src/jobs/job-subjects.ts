@@ -1,6 +1,7 @@
 /** The compared job queues, in the order of the results. */
 import { eventSubscribers } from './event-queue.ts'
 import type { JobQueue } from './job-queue.ts'
+import { orderJob, withOrders } from './order-jobs.ts'
 
 interface JobSubject {
   readonly title: string
@@ -10,6 +11,8 @@ interface JobSubject {
   readonly works?: readonly ('jobs' | 'bulk-jobs')[]
   /** Its `enqueue` emits an event, which becomes a job for each of this many subscribers. */
   readonly subscribers?: number
+  /** Each job carries an order of 1 KB, which both ends validate. */
+  readonly hasOrders?: boolean
   readonly keepsResults?: boolean
   readonly hasDefaultSlots?: boolean
   /** The rounds begin after this many jobs have run beside an open snapshot, which stays open. */
@@ -31,6 +34,17 @@ const retriedJobs = 250_000
 const events = { server: 'postgres', works: [], subscribers: eventSubscribers } as const
 const nodosumEvents = async (kind: 'plain' | 'transaction' | 'id'): Promise<JobQueue> =>
   (await import('./nodosum-events.ts')).nodosumEvents(kind)
+
+function ofOrders(
+  title: string,
+  open: (schema: typeof orderJob, release?: string) => Promise<JobQueue>,
+  more: Partial<JobSubject> = {},
+): JobSubject {
+  const isPeer = !title.includes('Nodosum')
+  const load = async (release?: string): Promise<JobQueue> =>
+    withOrders(await open(orderJob, release), isPeer)
+  return { title, server: 'postgres', isPeer, works: [], hasOrders: true, load, ...more }
+}
 
 export const jobSubjects: Readonly<Record<string, JobSubject>> = {
   sqlite: {
@@ -168,6 +182,36 @@ export const jobSubjects: Readonly<Record<string, JobSubject>> = {
     isPeer: true,
     load: () => loadPeer('pg-boss', 'eventsInTransactions'),
   },
+  'postgres-order-jobs': ofOrders('**Nodosum**, a job', async (schema) =>
+    (await import('./nodosum-queue.ts')).nodosumQueue('postgres', { schema }),
+  ),
+  'bullmq-order-jobs': ofOrders('BullMQ on Redis, a job', () => loadPeer('bullmq'), {
+    server: 'redis',
+  }),
+  'postgres-transaction-order-jobs': ofOrders(
+    '**Nodosum**, a job in a transaction',
+    async (schema, release) =>
+      (await import('./nodosum-queue.ts')).nodosumQueue('postgres', {
+        schema,
+        release,
+        isInTransactions: true,
+      }),
+  ),
+  'graphile-worker-transaction-order-jobs': ofOrders(
+    'graphile-worker, a job in a transaction',
+    () => loadPeer('graphile-worker', 'inTransaction'),
+  ),
+  'postgres-transaction-order-events': ofOrders(
+    '**Nodosum**, an event in a transaction',
+    async (schema, release) =>
+      (await import('./nodosum-events.ts')).nodosumEvents('transaction', { schema, release }),
+    events,
+  ),
+  'pg-boss-transaction-order-events': ofOrders(
+    'pg-boss, an event in a transaction',
+    () => loadPeer('pg-boss', 'eventsInTransactions'),
+    events,
+  ),
 }
 
 /** @param text a name, which `?release=DIRECTORY` may follow */

@@ -1,4 +1,3 @@
-import { contract, createNode, event, job } from 'nodosum'
 import type { JobCallsWork } from '../subject.ts'
 import { type CallScript, HandledJobs } from './call-meter.ts'
 import { startProxy } from './counting-proxy.ts'
@@ -9,12 +8,26 @@ import {
   subscriberNames,
 } from './event-queue.ts'
 import type { Job, JobQueue, QueueSettings } from './job-queue.ts'
-import { payload, prepareNode } from './nodosum-queue.ts'
+import { load, payload, prepareNode } from './nodosum-queue.ts'
 
-const placed = event('benchmark.placed', { payload })
+interface Variant {
+  /** The directory of another version. */
+  readonly release?: string | undefined
+  readonly schema?: typeof payload
+}
 
 /** Each subscriber is a contract of its own. Without `handle`, the node only emits. */
-async function startNode(settings: QueueSettings, count: number, handle?: (job: Job) => unknown) {
+async function startNode(
+  settings: QueueSettings,
+  count: number,
+  handle?: (job: Job) => unknown,
+  { release, schema = payload }: Variant = {},
+) {
+  const { contract, createNode, event, job } = await load<typeof import('nodosum')>(
+    'nodosum',
+    release,
+  )
+  const placed = event('benchmark.placed', { payload: schema })
   const subscribers = subscriberNames(count).map((name) =>
     contract(name, { run: job({ on: placed }) }),
   )
@@ -23,13 +36,14 @@ async function startNode(settings: QueueSettings, count: number, handle?: (job: 
       ? []
       : subscriber.implement({ run: async (one) => void (await handle(jobOfSubscriber(at, one))) }),
   )
-  return createNode({ ...(await prepareNode('postgres', settings)), subscribers, applications })
+  const options = await prepareNode('postgres', settings, release)
+  return { placed, node: await createNode({ ...options, subscribers, applications }) }
 }
 
-export function nodosumEvents(kind: 'plain' | 'transaction' | 'id'): JobQueue {
+export function nodosumEvents(kind: 'plain' | 'transaction' | 'id', variant?: Variant): JobQueue {
   return {
     async startProducer(settings) {
-      const node = await startNode(settings, eventSubscribers)
+      const { node, placed } = await startNode(settings, eventSubscribers, undefined, variant)
       return kind === 'transaction'
         ? inTransactions(settings, (one, transaction) => node.emit(placed, one, { transaction }))
         : {
@@ -38,7 +52,7 @@ export function nodosumEvents(kind: 'plain' | 'transaction' | 'id'): JobQueue {
           }
     },
     async startWorker(settings, handle) {
-      await startNode(settings, eventSubscribers, handle)
+      await startNode(settings, eventSubscribers, handle, variant)
     },
   }
 }
@@ -57,7 +71,7 @@ async function startCounting(
   { script, subscribers = eventSubscribers }: JobCallsWork,
 ): Promise<CallScript> {
   const handled = new HandledJobs()
-  const node = await startNode(settings, subscribers, ({ id }) => handled.add(id))
+  const { node, placed } = await startNode(settings, subscribers, ({ id }) => handled.add(id))
   const { port, totals } = await startProxy('postgres', settings.port)
   const { enqueue } = inTransactions({ ...settings, port }, (one, transaction) =>
     node.emit(placed, one, { transaction, id: script === 'emit-id' ? `${one.id}` : undefined }),

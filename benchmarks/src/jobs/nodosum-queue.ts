@@ -3,6 +3,7 @@ import { pathToFileURL } from 'node:url'
 import type { NodeOptions } from 'nodosum'
 import pg from 'pg'
 import { z } from 'zod'
+import { inTransactions } from './event-queue.ts'
 import {
   type Job,
   type JobQueue,
@@ -69,22 +70,30 @@ export async function nodosumQueue(
     release,
     keepsResults,
     retriedJobs = 0,
+    schema = payload,
+    isInTransactions,
   }: {
     readonly release?: string | undefined
     readonly keepsResults?: boolean
     readonly retriedJobs?: number
+    readonly schema?: typeof payload
+    readonly isInTransactions?: boolean
   },
 ): Promise<JobQueue> {
   const { contract, createNode, job, RetryAfterError } = await load<typeof import('nodosum')>(
     'nodosum',
     release,
   )
-  const plain = contract('benchmark-jobs', { run: job({ payload }) })
+  const plain = contract('benchmark-jobs', { run: job({ payload: schema }) })
   const kept = contract('benchmark-jobs', { run: job({ payload, result: z.number(), keepMs }) })
   const method = keepsResults ? kept.run : plain.run
   return {
     async startProducer(settings) {
       const node = await createNode(await prepareNode(store, settings, release))
+      if (isInTransactions)
+        return inTransactions(settings, (one, transaction) =>
+          node.enqueue(method, one, { transaction }),
+        )
       return {
         enqueue: (one) => node.enqueue(method, one),
         resultOf: async ({ id }) => (await node.jobs.get(kept.run, id))?.result,

@@ -6,7 +6,9 @@ import { childrenTable } from '../jobs/children-cases.ts'
 import { eventsTable } from '../jobs/event-cases.ts'
 import { jobsTable, singleJobsTable } from '../jobs/jobs-page.ts'
 import { rateTable } from '../jobs/rate-cases.ts'
+import { transactionsTable } from '../jobs/transaction-cases.ts'
 import type { Part } from '../parts.ts'
+import { busyTable, payloadsTable } from '../payloads/cases.ts'
 import { redisTable } from '../redis/redis-page.ts'
 import type { CaseResult, Report } from '../statistics.ts'
 import { type Column, caseTable, figureText, notMeasured, runText } from '../table.ts'
@@ -135,7 +137,10 @@ const tables: Readonly<Partial<Record<Part, Table>>> = {
     meta('jobs/s', 'jobsPerS'),
     { head: 'all done after, s', cell: (one) => (one.unit === 's' ? figureText(one.median) : '') },
   ),
+  payloads: payloadsTable,
+  busy: busyTable,
   events: eventsTable,
+  transactions: transactionsTable,
   children: childrenTable,
   rates: rateTable,
   jetstream: table(
