@@ -18,9 +18,11 @@ export function fastestFormOf(schema: StandardSchemaV1): StandardSchemaV1 {
 
 /** Zod returns the schema itself if it is async or recursive, or if the process forbids `eval`. */
 function compiled(schema: StandardSchemaV1): StandardSchemaV1 {
-  // The app chooses the version of Zod, and `compile` ignores `jitless`.
-  if (z.compile === undefined || z.config().jitless || !isOfThisZod(schema)) return schema
-  return z.compile(schema)
+  // The app chooses the version of Zod, and a bundler would refuse `z.compile` where that lacks it.
+  const compile: typeof z.compile | undefined = Reflect.get(z, 'compile')
+  // The compiler ignores `jitless`.
+  if (compile === undefined || z.config().jitless || !isOfThisZod(schema)) return schema
+  return compile(schema)
 }
 
 /** The compiler reads a schema's internals. An app that requires Zod has another copy of the same version. */

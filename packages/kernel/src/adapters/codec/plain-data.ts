@@ -170,7 +170,7 @@ class PlainWalk {
     const loss = isPlainObject(value) ? null : describeLoss(value, fields)
     if (loss !== null) throw this.refusal(loss)
     const own = Object.fromEntries(fields.map((key) => [key, (value as Fields)[key]]))
-    return this.#object(source, own, {})
+    return this.#object(source, own, own)
   }
 
   /** Returns the place in `#trail` for the keys of a container. */
