@@ -231,7 +231,7 @@ it('serves a sampled heap profile, but no heap snapshot', async () => {
   const heap = (query: string) => fetch(`${node.adminUrl}/debug/heap?${query}`, { headers })
   const snapshot = await heap('format=heapsnapshot')
   expect(snapshot.status).toBe(400)
-  expect(await snapshot.text()).toContain('--heapsnapshot-signal')
+  expect(await snapshot.text()).toContain('--heapsnapshot-signal=SIGUSR2 --diagnostic-dir')
   const profile = await heap('format=pprof&seconds=0.1')
   expect(gunzipSync(await profile.arrayBuffer()).toString()).not.toContain(tokens.operate)
 })

@@ -77,7 +77,7 @@ export function diagnosticRoutes(service: AdminService): readonly ApiRoute[] {
         format: z
           .literal(
             'pprof',
-            'must be pprof; a heap snapshot contains secrets, so take it with node --heapsnapshot-signal',
+            'must be pprof; a heap snapshot contains secrets, so take it with node --heapsnapshot-signal=SIGUSR2 --diagnostic-dir=<a writable directory>',
           )
           .default('pprof'),
         seconds: seconds.default(10).describe('How long to sample allocations.'),
