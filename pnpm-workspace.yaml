@@ -28,3 +28,6 @@ overrides:
 pmOnFail: ignore
 minimumReleaseAgeExclude:
   - zod@4.7.4
+permissions:
+  arktype:
+    skills: false
