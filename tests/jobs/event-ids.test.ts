@@ -183,7 +183,7 @@ describe.each([{}, { payloadKeys }])('in a transaction, with %o', (options) => {
         },
         end,
       )
-      expect(texts.filter((text) => /INSERT/.test(text))).toHaveLength(1)
+      expect(texts.filter((text) => /INSERT|\.add_/.test(text))).toHaveLength(1)
       expect((await duplicate)[0]?.status).toBe(end === 'COMMIT' ? 'kept' : 'added')
       await ended(placed, end)
     }
