@@ -144,6 +144,7 @@ export class H2Connection extends BaseConnection implements Connection, LinkEven
         this.#writeWatch?.wrote(controlFrameBytes)
       },
       onWrite: (bytes) => this.#writeWatch?.wrote(bytes),
+      onFlushed: () => this.#writeWatch?.flushed(),
       onProgress: () => this.#closeStep(),
       onCallbackFailed: (error) => this.#callbackFailed(error),
       onViolation: (what) => this.#violated(what),

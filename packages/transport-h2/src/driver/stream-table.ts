@@ -12,6 +12,8 @@ export interface StreamTableOptions {
   readonly sendControl: (frame: ControlFrame) => void
   /** Called when a stream has passed bytes to HTTP/2. */
   readonly onWrite: (bytes: number) => void
+  /** Called when HTTP/2 holds no such bytes any more. */
+  readonly onFlushed: () => void
   /** Called when data has been written to the socket. */
   readonly onProgress: () => void
   readonly onCallbackFailed: (error: unknown) => void
@@ -170,6 +172,7 @@ export class StreamTable extends BaseStreamTable<H2Stream> implements StreamOwne
   countUnsent(change: number): void {
     this.#unsentBytes += change
     if (change > 0) this.#options.onWrite(change)
+    else if (change < 0 && this.#unsentBytes === 0) this.#options.onFlushed()
   }
 
   progressed(): void {

@@ -1,7 +1,7 @@
 import type { Scheduler, TimerHandle } from '@nodosum/kernel'
 import type { Link } from '../ports.ts'
 
-/** Traffic below this amount starts no timer, so that occasional small calls cause no extra wake-ups. */
+/** Unfinished writes below this amount start no timer, so that small calls cause no extra wake-ups. */
 const notableBytes = 4_096
 const intervalMinMs = 10
 const intervalMaxMs = 500
@@ -17,7 +17,7 @@ export class WriteWatch {
   readonly #hasUnsentBytes: () => boolean
   #timer: TimerHandle | null = null
   #intervalMs = intervalMaxMs
-  /** Bytes passed to HTTP/2 since the last check. */
+  /** Bytes passed to HTTP/2 since the last check, or since it last had none. */
   #writtenBytes = 0
   /** The link's total at the last check. */
   #receivedBytes = 0
@@ -33,6 +33,11 @@ export class WriteWatch {
     this.#writtenBytes += bytes
     if (this.#writtenBytes < notableBytes) return
     if (this.#timer === null || this.#intervalMs > intervalMinMs) this.#checkAfter(intervalMinMs)
+  }
+
+  /** Call it when all that was passed to HTTP/2 has reached the socket. */
+  flushed(): void {
+    this.#writtenBytes = 0
   }
 
   /** Checks now. Every ping does so, which covers a write that was too small to start the timer. */

@@ -1,6 +1,7 @@
 import { Duplex } from 'node:stream'
 import type { ByteStream } from '@nodosum/transport'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { ReadAhead } from '../../src/adapters/read-ahead.ts'
 import { collect, pair, until } from '../nodes.ts'
 
 const mebibyte = 2 ** 20
@@ -38,4 +39,22 @@ describe('a connection with many busy streams', () => {
     const others = await Promise.all(accepted.map(collect))
     expect(others.every((bytes) => bytes.equals(chunk))).toBe(true)
   })
+})
+
+it('does not watch the socket for small writes that each finish', async () => {
+  const { dialer, acceptor } = await pair()
+  acceptor.onStream = (stream) => {
+    stream.onData = (chunk) => void stream.write(chunk)
+  }
+  const stream = dialer.openStream()
+  const check = vi.spyOn(ReadAhead.prototype, 'keepReading')
+  onTestFinished(() => check.mockRestore())
+  for (let call = 0; call < 2_000; call++) {
+    const reply = Promise.withResolvers<unknown>()
+    stream.onData = reply.resolve
+    stream.write(Buffer.alloc(1_000))
+    await reply.promise
+  }
+  // The pings check it too.
+  expect(check.mock.calls.length).toBeLessThan(5)
 })
