@@ -142,8 +142,8 @@ export class Claimer {
   }
 
   /** Wakes the queue's workers on other nodes. */
-  notify(route: string, jobs: NewJobs): void {
-    this.#queue(route).workers.notify?.(jobs)
+  notify(route: string, jobs: NewJobs, isOfTransaction = false): void {
+    this.#queue(route).workers.notify?.(jobs, isOfTransaction)
   }
 
   /**

@@ -53,10 +53,11 @@ export function expectRow(
       state.writeSucceeded()
       if (claim !== null) claimer.stored(row, claim, true)
       else if (!offer?.end(row) && (!isCounted || claimer.shortClaims !== shortClaims)) {
-        const placed = (isUncommitted = false): void =>
-          poller.placed({ application, route, position }, dueMs, priority, isUncommitted)
+        const placed = (stage?: 'open' | 'ended'): void =>
+          poller.placed({ application, route, position }, dueMs, priority, stage)
         if (transaction === undefined) placed()
-        else if (!afterTransaction(transaction, () => state.isClosed || placed())) placed(true)
+        else if (!afterTransaction(transaction, () => state.isClosed || placed('ended')))
+          placed('open')
       }
       poller.pollWithin()
     },

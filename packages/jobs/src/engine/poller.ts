@@ -93,14 +93,14 @@ export class Poller {
     { application, route, position }: QueueName & { readonly position?: number },
     dueMs: number,
     priority = 0,
-    isUncommitted = false,
+    transaction: 'none' | 'open' | 'ended' = 'none',
   ): void {
     const { lease, nowMs } = this.#dependencies
     if (dueMs > 0) return this.pollWithin(Math.max(dueDelayMinMs, dueMs - nowMs()))
     const claimer = this.claimer(application)
-    const jobs = { count: 1, priority, isUncommitted }
+    const jobs = { count: 1, priority, isUncommitted: transaction === 'open' }
     claimer.added(route, jobs, position)
-    if (lease.isShared) claimer.notify(route, jobs)
+    if (lease.isShared) claimer.notify(route, jobs, transaction !== 'none')
     this.pollWithin()
   }
 

@@ -38,7 +38,7 @@ export interface Route {
   /** Asks workers for slots for this many jobs, which may be `Infinity`. 0 withdraws the request. */
   demand(jobs: number): void
   /** Wakes the workers that claim from a shared store by themselves. */
-  notify?(jobs: NewJobs): void
+  notify?(jobs: NewJobs, isOfTransaction: boolean): void
   /** Call when this node has slots for all new jobs, so that another worker would find none. */
   cancelWakeUp?(): void
 }

@@ -14,10 +14,15 @@ const wokenMax = 4
 /** How many other workers a wake-up names, to which a busy worker passes it on. */
 const fallbacksMax = 8
 /**
- * After this many jobs, at once or within about `windowMs`, the next wake-up waits for `pauseMs`, unless a job has a
- * higher priority. The workers then need fewer statements per job (benchmarks `postgres-jobs` and `transactions`).
+ * After a wake-up for this many jobs, the next one waits this long, unless a job has a higher priority. The workers
+ * then need fewer statements per job (benchmark `postgres-jobs`).
  */
-const burst = { jobs: 32, windowMs: 200, pauseMs: 20 }
+const burst = { jobs: 32, pauseMs: 20 }
+/**
+ * Transactions end one by one, so their jobs are a burst if they come within about `windowMs` (benchmark `transactions`).
+ * Other jobs do not count: a few callers that each await a result would spend their time in the pauses.
+ */
+const transactions = { windowMs: 200, pauseMs: 40 }
 /**
  * A node with a free slot has this long to begin its own claim for a single job, before it wakes another. Getting the slot takes
  * some turns of the event loop, however long they are on a starved machine.
@@ -54,10 +59,10 @@ export class QueueWorkers implements Route, CreditUser {
   #turn: number
   #widening: TimerHandle | null = null
   /** The new jobs, until the workers are woken. */
-  readonly #news = { count: 0, priority: 0, isUncommitted: false }
+  readonly #news = { count: 0, ofTransactions: 0, priority: 0, isUncommitted: false }
   /** The pause that follows the last wake-up, on the monotonic clock, and the priority of that wake-up. */
   #pause = { untilMs: 0, priority: 0 }
-  /** The jobs of earlier wake-ups, of which older ones count less. */
+  /** The jobs of transactions in earlier wake-ups, of which older ones count less. */
   #recent = { jobs: 0, atMs: 0 }
   #waking: TimerHandle | null = null
 
@@ -148,13 +153,14 @@ export class QueueWorkers implements Route, CreditUser {
     else this.#widen()
   }
 
-  notify({ count, priority, isUncommitted }: NewJobs): void {
+  notify({ count, priority, isUncommitted }: NewJobs, isOfTransaction: boolean): void {
     const { scheduler } = this.#dependencies
     const news = this.#news
     const isFirstOfRank = news.count === 0 || priority > news.priority
     if (isFirstOfRank) news.priority = priority
     news.isUncommitted = isUncommitted || (news.count > 0 && news.isUncommitted)
     news.count += count
+    if (isOfTransaction) news.ofTransactions += count
     if (!isFirstOfRank) return
     const waitMs = priority > this.#pause.priority ? 0 : this.#pause.untilMs - scheduler.nowMs()
     const wake = (): void => this.#wakePeers(true)
@@ -164,6 +170,7 @@ export class QueueWorkers implements Route, CreditUser {
 
   cancelWakeUp(): void {
     this.#news.count = 0
+    this.#news.ofTransactions = 0
     this.#waking?.cancel()
     this.#waking = null
   }
@@ -178,7 +185,7 @@ export class QueueWorkers implements Route, CreditUser {
 
   #wakePeers(mayWait: boolean): void {
     const { self, channel, storePeers, scheduler, hasFreeSlot } = this.#dependencies
-    const { count, priority, isUncommitted } = this.#news
+    const { count, ofTransactions, priority, isUncommitted } = this.#news
     this.mode()
     if (mayWait && count === 1 && this.#all.includes(self) && hasFreeSlot(this.#name.application)) {
       return this.#awaitOwnClaim(ownClaim.turns)
@@ -187,10 +194,8 @@ export class QueueWorkers implements Route, CreditUser {
     // During a burst the workers take turns, because all that are woken together claim the same jobs.
     const nowMs = scheduler.nowMs()
     const isInBurst = this.#pause.untilMs > 0 && nowMs < this.#pause.untilMs + burst.pauseMs
-    const jobs = count + this.#recent.jobs * Math.exp((this.#recent.atMs - nowMs) / burst.windowMs)
-    // With the limit, a large batch does not delay the single jobs after it.
-    this.#recent = { jobs: Math.min(jobs, burst.jobs), atMs: nowMs }
-    this.#pause = { untilMs: jobs < burst.jobs ? 0 : nowMs + burst.pauseMs, priority }
+    const pauseMs = this.#pauseAfter(count, ofTransactions, nowMs)
+    this.#pause = { untilMs: pauseMs === 0 ? 0 : nowMs + pauseMs, priority }
     const all = this.#all.filter((node) => node !== self && storePeers().includes(node))
     const first = this.#turn++ % all.length
     const peers = [...all.slice(first), ...all.slice(0, first)]
@@ -206,6 +211,15 @@ export class QueueWorkers implements Route, CreditUser {
     for (const node of peers.splice(0, isInBurst ? 1 : Math.min(wokenMax, count))) {
       sendWake(channel, { ...wake, next: [node, ...peers.slice(0, fallbacksMax)] })
     }
+  }
+
+  #pauseAfter(count: number, ofTransactions: number, nowMs: number): number {
+    const weight = Math.exp((this.#recent.atMs - nowMs) / transactions.windowMs)
+    const jobs = ofTransactions + this.#recent.jobs * weight
+    // With the limit, a large batch does not delay the single jobs after it.
+    this.#recent = { jobs: Math.min(jobs, burst.jobs), atMs: nowMs }
+    if (count >= burst.jobs) return burst.pauseMs
+    return jobs >= burst.jobs ? transactions.pauseMs : 0
   }
 
   /** A named node gets the job even then, so that its rejection explains why the job does not run. */

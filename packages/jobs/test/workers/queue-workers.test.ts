@@ -4,7 +4,7 @@ import type { Wake } from '../../src/workers/job-channel.ts'
 import { QueueWorkers, type QueueWorkersDependencies } from '../../src/workers/queue-workers.ts'
 import { virtualTime } from '../virtual-time.ts'
 
-function oneQueue() {
+function oneQueue(isOfTransaction = false) {
   const { scheduler, advance } = virtualTime()
   const counts: number[] = []
   const trySend = (_: string, { count }: Wake) => counts.push(count) && 'accepted'
@@ -21,7 +21,7 @@ function oneQueue() {
   } as unknown as QueueWorkersDependencies)
   const enqueue = async (jobs: number, priority = 0) => {
     for (let job = 0; job < jobs; job++)
-      workers.notify({ count: 1, priority, isUncommitted: false })
+      workers.notify({ count: 1, priority, isUncommitted: false }, isOfTransaction)
     await advance(1)
   }
   return { counts, enqueue, advance }
@@ -40,16 +40,22 @@ it('delays a wake-up only after a burst, and never for a higher priority', async
   expect(counts).toHaveLength(5)
 })
 
-it('batches jobs that arrive one by one at a high rate, and announces each once', async () => {
-  const { counts, enqueue, advance } = oneQueue()
+it('delays no job outside a transaction that comes alone, because its caller may await the result', async () => {
+  const { counts, enqueue } = oneQueue()
   for (let job = 0; job < 1_000; job++) await enqueue(1)
-  await advance(20)
+  expect(counts).toHaveLength(1_000)
+})
+
+it('batches the jobs of transactions that end at a high rate, and announces each once', async () => {
+  const { counts, enqueue, advance } = oneQueue(true)
+  for (let job = 0; job < 1_000; job++) await enqueue(1)
+  await advance(40)
   expect(counts.length).toBeLessThan(100)
   expect(counts.reduce((sum, count) => sum + count)).toBe(1_000)
 })
 
 it('delays no job at 100 a second, also soon after a large batch', async () => {
-  const { counts, enqueue, advance } = oneQueue()
+  const { counts, enqueue, advance } = oneQueue(true)
   await enqueue(10_000)
   await advance(100)
   for (let job = 1; job <= 300; job++) {
