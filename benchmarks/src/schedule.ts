@@ -24,7 +24,7 @@ const pairedSchedules: Readonly<Record<string, Schedule>> = {
   'request-64': precise,
   'object-64': short,
   'orders-64b': { ...precise, length: 0.4 },
-  'orders-1kb': { ...short, length: 0.5 },
+  'orders-1kb': { ...precise, length: 0.5 },
   'orders-1kb-extra': { ...short, length: 0.5 },
   'orders-30kb': { ...short, length: 0.5 },
   'transaction-order-jobs': { ...standard, rounds: 9 },

@@ -31,17 +31,17 @@ export const itemsBySize: Readonly<Record<'64b' | '1kb' | '30kb', number>> = {
 
 /** @param hasExtra adds a field that no schema declares, to the order and to each item */
 export function orderOf(items: number, hasExtra = false): Order {
-  const extra = hasExtra && { updatedBy: 7 }
   const itemOf = (_: unknown, at: number): Order['items'][number] => ({
     sku: `sku-${1_000 + at}`,
     title: `Black tea, whole leaves, box number ${at}`,
     count: at,
     price: at + 3.75,
     tags: ['tea', 'organic'],
-    ...extra,
   })
   const all = Array.from({ length: items }, itemOf)
-  return { id: 'order-20270109-0815', customer: 'customer-40712', paid: true, items: all, ...extra }
+  const order = { id: 'order-20270109-0815', customer: 'customer-40712', paid: true, items: all }
+  if (hasExtra) for (const one of [order, ...all]) Object.assign(one, { updatedBy: 7 })
+  return order
 }
 
 /** The same order as the body of an HTTP request, with the strings and shapes that `JSON.parse` makes. */
