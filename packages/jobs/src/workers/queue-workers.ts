@@ -22,7 +22,7 @@ const burst = { jobs: 32, pauseMs: 20 }
  * Transactions end one by one, so their jobs are a burst if they come within about `windowMs` (benchmark `transactions`).
  * Other jobs do not count: a few callers that each await a result would spend their time in the pauses.
  */
-const transactions = { windowMs: 200, pauseMs: 40 }
+const transactions = { windowMs: 400, pauseMs: 40 }
 /**
  * A node with a free slot has this long to begin its own claim for a single job, before it wakes another. Getting the slot takes
  * some turns of the event loop, however long they are on a starved machine.

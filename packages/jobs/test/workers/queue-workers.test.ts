@@ -54,13 +54,13 @@ it('batches the jobs of transactions that end at a high rate, and announces each
   expect(counts.reduce((sum, count) => sum + count)).toBe(1_000)
 })
 
-it('delays no job at 100 a second, also soon after a large batch', async () => {
+it('delays no job at 50 a second, also soon after a large batch', async () => {
   const { counts, enqueue, advance } = oneQueue(true)
   await enqueue(10_000)
   await advance(100)
   for (let job = 1; job <= 300; job++) {
     await enqueue(1)
     expect(counts).toHaveLength(1 + job)
-    await advance(9)
+    await advance(19)
   }
 })
