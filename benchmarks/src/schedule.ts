@@ -30,8 +30,9 @@ const pairedSchedules: Readonly<Record<string, Schedule>> = {
   'transaction-order-jobs': { ...standard, rounds: 9 },
   'transaction-order-events': { ...standard, rounds: 9 },
   'other-orders': { ...standard, length: 0.6 },
-  'busy-30': { ...standard, rounds: 9, length: 0.4 },
-  'busy-49': { ...standard, length: 0.4 },
+  // A node that has idled through long rounds of the others is slower, which favours the case in the middle.
+  'busy-30': { starts: 3, rounds: 14, length: 0.125 },
+  'busy-49': { ...standard, rounds: 14, length: 0.125 },
   // With large payloads, the heap size that V8 picks for a process changes its CPU time by a fifth.
   'mtu1500-request-16k': precise,
   latency: { starts: 1, rounds: 7, length: 0.2 },
