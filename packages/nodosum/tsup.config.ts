@@ -4,6 +4,7 @@ export default packageBuild({
   entry: {
     index: 'src/index.ts',
     internal: 'src/internal.ts',
+    main: 'src/main.ts',
     state: 'src/state/index.ts',
     postgres: 'src/postgres.ts',
     diagnosis: 'src/diagnosis.ts',

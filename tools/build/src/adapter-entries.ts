@@ -1,12 +1,14 @@
-/** The all-in-one package offers each entry of `@nodosum/adapters` as `nodosum/adapters/<entry>`. */
+/** `nodosum` offers each entry of `@nodosum/adapters` as `nodosum/adapters/<entry>`. */
 import { readFileSync } from 'node:fs'
 
 const { exports, peerDependenciesMeta } = JSON.parse(
-  readFileSync('packages/adapters/package.json', 'utf8'),
+  readFileSync(new URL('../../../packages/adapters/package.json', import.meta.url), 'utf8'),
 ) as {
   exports: Record<string, { 'nodosum-source': string }>
   peerDependenciesMeta: Record<string, object>
 }
+
+export const adapterNames: readonly string[] = Object.keys(exports).map((entry) => entry.slice(2))
 
 /** Output name to source file. */
 export const adapterEntries: Record<string, string> = Object.fromEntries(

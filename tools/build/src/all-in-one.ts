@@ -12,7 +12,7 @@ import { ownCommonJs, requiredBuiltins, thirdParties } from './third-parties.ts'
 
 interface Manifest {
   readonly name: string
-  readonly exports: Readonly<Record<string, { readonly 'nodosum-source': string }>>
+  readonly exports: Readonly<Record<string, { readonly 'nodosum-source'?: string }>>
 }
 
 const sources = entrySources()
@@ -90,8 +90,8 @@ function entrySources(): Record<string, string> {
     const manifest = readFileSync(`packages/${folder}/package.json`, 'utf8')
     const { name, exports } = JSON.parse(manifest) as Manifest
     for (const [entry, targets] of Object.entries(exports)) {
-      const source = targets['nodosum-source'].replace('.', `./packages/${folder}`)
-      sources[name + entry.slice(1)] = source
+      const source = targets['nodosum-source']?.replace('.', `./packages/${folder}`)
+      if (source !== undefined) sources[name + entry.slice(1)] = source
     }
   }
   return sources

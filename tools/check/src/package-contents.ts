@@ -12,10 +12,8 @@ export function installedBytes(folder: string): number {
   return installedWith(folder)
     .filter(({ manifest }) => manifest.os === undefined)
     .map((one) =>
-      // A workspace package's folder includes its tests; only `dist` and `src` are published.
-      one.folder.includes('node_modules')
-        ? bytesIn(one.folder)
-        : bytesIn(join(one.folder, 'dist')) + bytesIn(join(one.folder, 'src')),
+      // Of a workspace package, only `dist` is published.
+      bytesIn(one.folder.includes('node_modules') ? one.folder : join(one.folder, 'dist')),
     )
     .reduce((sum, bytes) => sum + bytes, 0)
 }

@@ -4,7 +4,7 @@ import { bundledLicenceProblems, installedBytes, sizeProblems } from '../src/pac
 import { fixtureTree } from './fixture-tree.ts'
 
 describe('the installed size', () => {
-  it('counts published files and dependencies, but no tests or native binaries', () => {
+  it('counts published files and dependencies, but no sources, tests or native binaries', () => {
     const { root } = fixtureTree({
       'packages/a/package.json': '{ "dependencies": { "b": "1", "native": "1" } }',
       'packages/a/dist/index.js': 'x'.repeat(1_000),
@@ -13,7 +13,7 @@ describe('the installed size', () => {
       'node_modules/b/package.json': '{}'.padEnd(30),
       'node_modules/native/package.json': '{ "os": ["linux"] }',
     })
-    expect(installedBytes(join(root, 'packages/a'))).toBe(1_230)
+    expect(installedBytes(join(root, 'packages/a'))).toBe(1_030)
   })
 
   it('is limited to 30 MB', () => {

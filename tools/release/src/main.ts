@@ -21,6 +21,7 @@ import { manifestCases } from './cases/manifests.ts'
 import { nestCase } from './cases/nestjs.ts'
 import { nextCase } from './cases/nextjs.ts'
 import { pageCases } from './cases/pages.ts'
+import { publishedCases } from './cases/published.ts'
 import { runtimeCases } from './cases/runtimes.ts'
 import { toolCases } from './cases/tools.ts'
 import { pagesOf } from './examples.ts'
@@ -69,6 +70,7 @@ const pages = pagesOf(new SourceTree(root))
 const cases = [
   // These cases include a build and take longest, so they start first.
   ...allInOneCases(copy.folder, newPlainProject, oldNode('24.18.1'), isBuilt),
+  ...publishedCases(copy.folder, newProject),
   nextCase(root, newToolProject),
   nestCase(root, newToolProject),
   ...manifestCases(packages, registry),

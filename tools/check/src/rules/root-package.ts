@@ -16,10 +16,7 @@ export const rootPackage: Rule = { name: 'package at the root', check }
 
 function check(tree: SourceTree): Problem[] {
   const read = (folder: string): Manifest => JSON.parse(tree.read(`${folder}package.json`))
-  // The release rehearsal tests the adapters' entries, which the facade does not have.
-  const root: Manifest = JSON.parse(tree.read('package.json'), (key, value: unknown) =>
-    key.endsWith('adapters/*') ? undefined : value,
-  )
+  const root = read('')
   const facade = read('packages/nodosum/')
   const problems: Problem[] = []
   const expect = (field: string, expected: unknown): void => {

@@ -39,7 +39,7 @@ export function commandCases(
 /** Runs `nodosum dev` in a project that has `nodosum` and the CLI. */
 export async function runDevCommand(project: Project): Promise<void> {
   project.write('app.mts', program)
-  const command = 'node_modules/@nodosum/cli/dist/main.js'
+  const command = 'node_modules/nodosum/dist/main.js'
   const dev = project.start(command, 'dev', '-n', '3', 'app.mts')
   try {
     await dev.prints('app-1, app-2, app-3 formed a cluster')

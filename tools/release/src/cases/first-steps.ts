@@ -1,4 +1,4 @@
-/** Follows the README and the tutorial in a project that has the all-in-one package. */
+/** Follows the README and the tutorial in a project that has `nodosum` and its command. */
 import { doesNotMatch } from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -2,6 +2,7 @@
 import { deepEqual } from 'node:assert/strict'
 import { globSync } from 'node:fs'
 import { join } from 'node:path'
+import { adapterNames } from '../../../build/src/adapter-entries.ts'
 import type { Case } from '../case.ts'
 import type { Project } from '../project.ts'
 import type { Manifest } from '../workspace-copy.ts'
@@ -35,9 +36,11 @@ export function assertOneZod({ folder }: Project): void {
 }
 
 export async function loadEntries(manifests: readonly Manifest[], project: Project): Promise<void> {
-  const entries = manifests.flatMap(({ name, exports }) =>
-    Object.keys(exports ?? {}).map((entry) => name + entry.slice(1)),
-  )
+  const entries = manifests
+    .flatMap(({ name, exports }) => Object.keys(exports ?? {}).map((entry) => name + entry.slice(1)))
+    .flatMap((entry) =>
+      entry.endsWith('/*') ? adapterNames.map((name) => entry.replace('*', name)) : entry,
+    )
   project.write('entries.cjs', `const entries = ${JSON.stringify(entries)}\n${script}`)
   await project.run('node', 'entries.cjs')
 }

@@ -6,7 +6,6 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { nestRecipe, projectFilesOf } from '../../../check/src/snippets.ts'
 import { freePort } from '../../../test-support/src/free-ports.ts'
 import { PostgresServer } from '../../../test-support/src/postgres-server.ts'
-import { withSeparateAdapters } from '../../../test-support/src/separate-adapters.ts'
 import type { Case } from '../case.ts'
 import type { Program } from '../child-process.ts'
 import type { Project } from '../project.ts'
@@ -62,7 +61,7 @@ export function nestCase(root: string, newProject: NewToolProject): Case {
     run: async () => {
       const project = await newProject('nest', ...tools)
       for (const { path, code } of projectFilesOf(readFileSync(join(root, nestRecipe), 'utf8')))
-        project.write(path, withSeparateAdapters(code).replace('0 6 * * *', '*/2 * * * * *'))
+        project.write(path, code.replace('0 6 * * *', '*/2 * * * * *'))
       project.write('tsconfig.json', JSON.stringify({ compilerOptions, include: ['src'] }))
       await project.runTool('node_modules/typescript/bin/tsc')
       const jest = ['node_modules/jest/bin/jest.js', '--testTimeout=60000', '--roots=dist']

@@ -2,7 +2,6 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { compiled } from '../../../test-support/src/compiled.ts'
-import { withSeparateAdapters } from '../../../test-support/src/separate-adapters.ts'
 import type { Case } from '../case.ts'
 import type { Example, Page } from '../examples.ts'
 import type { Manager, Project } from '../project.ts'
@@ -33,7 +32,7 @@ export function pageCases(
       if (isStandalone) await runStandalone(page, project)
       const done = isStandalone ? 1 : 0
       for (const words of page.installs.slice(done)) await project.install(...words)
-      if (programs.some(({ code }) => withSeparateAdapters(code) !== code))
+      if (programs.some(({ code }) => code.includes("from 'nodosum/adapters/")))
         await project.install('@nodosum/adapters')
       const servers = await Promise.all(
         page.servers.map((name) => startServer(name, project.folder)),
@@ -83,8 +82,7 @@ export async function runExample(
 ): Promise<void> {
   const hasDecorators = /^@\w+\(/m.test(code)
   const file = `line-${line}.m${hasDecorators ? 'js' : language}`
-  const source = withSeparateAdapters(code)
-  project.write(file, hasDecorators ? compiled(source) : source)
+  project.write(file, hasDecorators ? compiled(code) : code)
   if (kind === 'ends') {
     await project.run('node', file)
     return
