@@ -46,7 +46,7 @@ const failed = run('nodosum', 0, { figures: {}, failure: 'a message was lost' })
 
 /** The rows of the README's table. */
 function speedRows(runs: readonly Run[]): string[] {
-  return speedSection({ runs, part: () => undefined })
+  return speedSection({ runs, shopRuns: [], part: () => undefined })
     .split('\n')
     .slice(4)
 }
@@ -99,7 +99,7 @@ it('each case stands once, with every round of its latest code, under its proces
   expect(page.match(/`request-10`/g)).toHaveLength(1)
   expect(page).toMatch(/another processor.*\n\n.*\n.*\n.*`request-10`.*Nodosum\*\* \| 2 \|/)
   expect(speedRows(runs)[0]).toContain('| **0.4** | NATS 0.5 | 0 |')
-  expect(speedSection({ runs, part: () => undefined })).toContain(
+  expect(speedSection({ runs, shopRuns: [], part: () => undefined })).toContain(
     '2 cores of another processor or 2 cores of a processor',
   )
 })

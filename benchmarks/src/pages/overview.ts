@@ -3,12 +3,14 @@ import { everydayCases } from '../everyday/cases.ts'
 import { failedCallsText } from '../everyday/pages.ts'
 import { type Figure, latestRuns, type Run } from '../everyday/runs.ts'
 import type { Part } from '../parts.ts'
-import { medianOf, runsOf } from '../saved-runs.ts'
+import { latestRunsOf, medianOf, runsOf } from '../saved-runs.ts'
 import type { CaseResult, Report } from '../statistics.ts'
 import { figureText, markdownTable, processorName } from '../table.ts'
+import type { Run as ShopRun } from '../whole-app/cases.ts'
 
 export interface Saved {
   readonly runs: readonly Run[]
+  readonly shopRuns: readonly ShopRun[]
   part(part: Part): Report | undefined
 }
 
@@ -72,6 +74,38 @@ function eventsRow(saved: Saved): string[] {
   return comparedRow('events, 3 subscribers: CPU ms each', values, 'BullMQ/Redis', Math.min)
 }
 
+function cpuRows(saved: Saved): string[][] {
+  const medians = (part: Part, name: string) =>
+    [name, `nats-${name}`].map((one) => resultOf(saved, part, one)?.median)
+  const children = ['postgres-children', 'bullmq-children'].map(
+    (name) => resultOf(saved, 'children', name)?.meta.child,
+  )
+  return [
+    comparedRow(
+      'typed 1 KB request at peak: CPU µs',
+      medians('payloads', 'zod-1kb'),
+      'NATS',
+      Math.min,
+    ),
+    comparedRow('the same, one busy node among 30', medians('busy', 'busy-30'), 'NATS', Math.min),
+    comparedRow('20,000 children: CPU µs each', children, 'BullMQ/Redis', Math.min),
+  ]
+}
+
+/** Each size that was last measured beside the brokers. */
+function shopRows({ shopRuns }: Saved): string[][] {
+  const subjects = ['nodosum', 'brokers']
+  const latest = latestRunsOf(shopRuns, subjects)
+  return ['shop-5', 'shop-50'].flatMap((name) => {
+    const [ours = [], theirs = []] = subjects.map((subject) => runsOf(latest, name, subject))
+    if (ours[0] === undefined || theirs.length === 0) return []
+    const title = `a whole app, ${ours[0].traffic.processes} processes: CPU ms per order`
+    const values = [ours, theirs].map((runs) => medianOf(runs, 'warmCpuMs'))
+    const failed = ours.reduce((sum, { figures }) => sum + (figures.failedOrders ?? 0), 0)
+    return [[...comparedRow(title, values, 'Redis and NATS', Math.min), String(failed)]]
+  })
+}
+
 function roomsRow(saved: Saved): string[] {
   const values = ['nodosum', 'sharded'].map(
     (subject) => medianOf(ownRuns(saved, 'keyed-30', subject), 'roomCpuUs') / 1_000,
@@ -108,10 +142,20 @@ export function speedSection(saved: Saved): string {
     ...peakRows(saved),
     singleJobsRow(saved, 'CPU ms per job', 'cpuUsPerMessage', 1_000),
     eventsRow(saved),
+    ...cpuRows(saved),
+    ...shopRows(saved),
     ...everyday,
   ]
   return [
-    hardwareText(saved, typical, ['link', 'jobs', 'single-jobs', 'events']),
+    hardwareText(saved, typical, [
+      'link',
+      'jobs',
+      'single-jobs',
+      'events',
+      'payloads',
+      'busy',
+      'children',
+    ]),
     markdownTable(
       ['workload', 'Nodosum', 'alternative', 'failed calls'],
       rows

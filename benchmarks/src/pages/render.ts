@@ -23,15 +23,14 @@ function shownPart(part: Part): Report | undefined {
 /** The text that each page must have, by its absolute path. Pages omit the baseline, which serves only `--judge`. */
 export function renderedPages(): Map<string, string> {
   const runs = everydayFile.read().filter(({ subject }) => subject !== 'baseline')
-  const saved = { runs, part: shownPart }
+  const shopRuns = wholeAppFile.read().filter(({ subject }) => subject !== 'baseline')
+  const saved = { runs, shopRuns, part: shownPart }
   const casesOf = (...names: typeof parts) => names.flatMap((part) => shownPart(part)?.cases ?? [])
   const pages = new Map([
     filled('README.md', { speed: speedSection(saved) }),
     filled('benchmarks/README.md', { overview: firstScreen(saved) }),
     filled('benchmarks/RESULTS.md', {
-      'whole-app': wholeAppPage(
-        wholeAppFile.read().filter(({ subject }) => subject !== 'baseline'),
-      ),
+      'whole-app': wholeAppPage(shopRuns),
       everyday: everydayPage(saved.runs),
       keyed: keyedPage(saved.runs),
       ...Object.fromEntries(parts.map((part) => [part, partSection(part, shownPart(part))])),
