@@ -48,7 +48,7 @@ const folder = join(root, 'packages/store/clients')
 const server = onePostgres()
 
 const wrapped = ['Drizzle', 'Kysely', 'Knex', 'Prisma', 'TypeORM', 'Sequelize']
-const names = ['pg', 'postgres.js', ...wrapped, 'Prisma 8']
+const names = ['pg', 'postgres.js', ...wrapped, 'Prisma 8', 'MikroORM']
 const variants = [
   ...['Drizzle on postgres.js', 'pg with BigInt', 'postgres.js with camel case'],
   ...['Kysely with plugins', 'Knex with camel case', 'a TypeORM query runner'],
@@ -234,7 +234,7 @@ describe.each(names)('%s', (name) => {
 
   it('tells its pool from its transaction', async () => {
     const { client, inTransaction } = await openEmpty()
-    expect(isInTransaction(client)).toBe(name === 'Kysely' ? undefined : false)
+    expect(isInTransaction(client)).toBe(['Kysely', 'MikroORM'].includes(name) ? undefined : false)
     expect(poolOf(client) !== null).toBe(['pg', 'Drizzle', 'TypeORM'].includes(name))
     await inTransaction(async (transaction) => {
       expect([isInTransaction(transaction), poolOf(transaction)]).toEqual([true, null])

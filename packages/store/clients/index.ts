@@ -1,4 +1,5 @@
 /** The client libraries in the forms that docs/guide/outbox.md shows. No library's own object needs a cast. */
+import { MikroORM } from '@mikro-orm/postgresql'
 import { defineContract, postgres15, postgresDriver } from '@prisma/orm-postgres/contract-builder'
 import prisma8 from '@prisma/orm-postgres/runtime'
 import { sql as drizzleSql } from 'drizzle-orm'
@@ -172,6 +173,26 @@ async function openTypeOrm(
   }
 }
 
+async function openMikroOrm({
+  database,
+  max: size = max,
+  ...connection
+}: Connection): Promise<Library> {
+  const orm = await MikroORM.init({
+    ...connection,
+    dbName: database,
+    pool: { max: size },
+    entities: [],
+    discovery: { warnWhenNoEntities: false },
+  })
+  await orm.connect()
+  return {
+    client: orm.em.getKysely(),
+    inTransaction: (work) => orm.em.fork().transactional((em) => work(em.getTransactionContext())),
+    close: () => orm.close(),
+  }
+}
+
 function openSequelize(
   { user, ...connection }: Connection,
   wrap = (sequelize: Sequelize, transaction?: Transaction): DatabaseClient =>
@@ -206,6 +227,7 @@ export const libraries: Readonly<Record<string, LibraryOpener>> = {
   'Prisma 8': openPrisma8,
   TypeORM: openTypeOrm,
   Sequelize: openSequelize,
+  MikroORM: openMikroOrm,
 
   'Drizzle on postgres.js'(connection) {
     const db = drizzleOnPostgresJs({ client: postgresJs(connection) })

@@ -4,7 +4,7 @@ import { metricCatalog, samplesOf } from '../core/metric-catalog.ts'
 import { formatFamily, type MetricFamily, type Series } from '../core/text-format.ts'
 import type { MetricsSource } from '../ports.ts'
 
-/** The prom-client registry methods that Nodosum uses. Any prom-client version works. */
+/** The registry methods that Nodosum uses. Any version of prom-client or `@prometheus-io/client` works. */
 export interface MetricsRegistry {
   registerMetric(metric: never): void
   removeSingleMetric(name: string): void

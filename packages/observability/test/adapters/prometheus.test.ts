@@ -1,3 +1,4 @@
+import * as successor from '@prometheus-io/client'
 import * as current from 'prom-client'
 import * as older from 'prom-client-14'
 import { describe, expect, it } from 'vitest'
@@ -38,13 +39,14 @@ describe('the Prometheus text', () => {
   })
 })
 
-/** The API that both prom-client versions share; their types differ. */
+/** The API that these clients share; their types differ. */
 type Copy = Pick<typeof current, 'Counter' | 'Registry'>
 
 describe.each<[string, Copy]>([
-  ['15', current],
-  ['14', older as unknown as Copy],
-])("an application's registry from prom-client %s", (_version, { Counter, Registry }) => {
+  ['@prometheus-io/client', successor as unknown as Copy],
+  ['prom-client 15', current],
+  ['prom-client 14', older as unknown as Copy],
+])("an application's registry from %s", (_client, { Counter, Registry }) => {
   it("includes the node's metrics, read on each scrape, until they are removed", async () => {
     const registry = new Registry()
     new Counter({ name: 'orders_total', help: 'Orders.', registers: [registry] }).inc(7)
