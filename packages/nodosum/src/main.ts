@@ -8,6 +8,7 @@ const exitCode = 78
 
 try {
   const cli = createRequire(import.meta.url).resolve('@nodosum/cli/dist/main.js')
+  // oxlint-disable-next-line no-unsanitized/method -- The specifier is a constant.
   void import(pathToFileURL(cli).href)
 } catch (error) {
   if ((error as NodeJS.ErrnoException).code !== 'MODULE_NOT_FOUND') throw error

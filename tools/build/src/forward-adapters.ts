@@ -9,5 +9,8 @@ import { adapterNames } from './adapter-entries.ts'
 
 for (const name of adapterNames) {
   for (const extension of ['js', 'd.ts'])
-    writeFileSync(`dist/adapters-${name}.${extension}`, `export * from '@nodosum/adapters/${name}'\n`)
+    writeFileSync(
+      `dist/adapters-${name}.${extension}`,
+      `export * from '@nodosum/adapters/${name}'\n`,
+    )
 }

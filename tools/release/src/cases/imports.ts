@@ -37,7 +37,9 @@ export function assertOneZod({ folder }: Project): void {
 
 export async function loadEntries(manifests: readonly Manifest[], project: Project): Promise<void> {
   const entries = manifests
-    .flatMap(({ name, exports }) => Object.keys(exports ?? {}).map((entry) => name + entry.slice(1)))
+    .flatMap(({ name, exports }) =>
+      Object.keys(exports ?? {}).map((entry) => name + entry.slice(1)),
+    )
     .flatMap((entry) =>
       entry.endsWith('/*') ? adapterNames.map((name) => entry.replace('*', name)) : entry,
     )
