@@ -40,7 +40,10 @@ const meters = new WeakMap<Scheduler, LoopMeter>()
 
 /** The scheduler's one meter. It sets no timer until it is asked to. */
 export function loopMeterOf(scheduler: Scheduler): LoopMeter {
-  return meters.getOrInsertComputed(scheduler, () => new LoopMeter(scheduler))
+  // `createNode` gets here before its version check, and an old Node.js has no `getOrInsertComputed`.
+  const meter = meters.get(scheduler) ?? new LoopMeter(scheduler)
+  meters.set(scheduler, meter)
+  return meter
 }
 
 /**
