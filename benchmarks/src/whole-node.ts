@@ -101,6 +101,8 @@ export function nodesOver(
         .application('benchmark')
         .onMessage(onMessage)
         .onRequest((payload) => payload)
+      // With the default of 5, the case would measure the round trip of a slot. JetStream's consumer has 1,000.
+      node.application('stored').onMessage(onMessage).configure({ handlerConcurrencyMax: 256 })
       const stopMonitoring = startMonitoring(nodosum, node)
       return {
         address: invitation,
@@ -118,6 +120,7 @@ export function nodesOver(
       )
       const stopMonitoring = startMonitoring(nodosum, node)
       const application = node.application('benchmark')
+      const stored = node.application('stored')
       const notes = contractOf(nodosum)
       const to = 'receiver'
       let text = ''
@@ -133,7 +136,7 @@ export function nodesOver(
             ? undefined
             : application.send(to, payload),
         request: (payload) => application.request(to, payload),
-        store: (payload) => application.send(to, payload, { guarantee: 'at-least-once' }),
+        store: (payload) => stored.send(to, payload, { guarantee: 'at-least-once' }),
         requestObject: (bytes) => application.request(to, noteOf(bytes)),
         call: (bytes) => node.request(notes.echo, noteOf(bytes), { to }),
         close: () => {
