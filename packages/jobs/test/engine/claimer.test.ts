@@ -342,8 +342,8 @@ describe('Claimer', () => {
   it('wakes the workers on other nodes', async () => {
     const { claimer, notify } = await claiming()
     const jobs = { count: 2, priority: 1, isUncommitted: false }
-    for (const route of ['any', 'lost']) claimer.notify(route, jobs)
-    expect(notify).toHaveBeenCalledExactlyOnceWith(jobs)
+    for (const route of ['any', 'lost']) claimer.notify(route, jobs, true)
+    expect(notify).toHaveBeenCalledExactlyOnceWith(jobs, true)
   })
 })
 
