@@ -30,7 +30,7 @@ const pairedSchedules: Readonly<Record<string, Schedule>> = {
   'transaction-order-jobs': { ...standard, rounds: 9 },
   'transaction-order-events': { ...standard, rounds: 9 },
   'other-orders': { ...standard, length: 0.6 },
-  // A node that has idled through long rounds of the others is slower, which favours the case in the middle.
+  // Two clusters with the same code differ by a tenth, and the machine's speed changes within seconds.
   'busy-30': { starts: 3, rounds: 14, length: 0.125 },
   'busy-49': { ...standard, rounds: 14, length: 0.125 },
   // With large payloads, the heap size that V8 picks for a process changes its CPU time by a fifth.
