@@ -915,7 +915,7 @@ requirements:
     where: benchmarks/src/everyday
     note: Measured only on one machine with two cores. A call costs more CPU time among 100 processes than among 10, a publish costs more with each subscriber, and on a slow processor calls can time out after a cold start. The load scenario few-links misses its latency limit.
     tests: [tests/hubs/routing.test.ts, tests/hubs/faults.test.ts, tests/hubs/joining.test.ts]
-    benchmarks: [cold-100, hubs-100, sparse-10, cluster-100]
+    benchmarks: [request-10, cold-100, hubs-100, cluster-100]
   - id: 5.2.5
     requirement: less than 1 GB for an idle node in a cluster of 100
     status: done

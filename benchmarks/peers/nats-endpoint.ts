@@ -29,7 +29,6 @@ export const open: Open = async (setup, onArrival) => {
     else void review(invoice, traffic).then((same) => message.respond(toJson(same)))
   }
   client.subscribe(`node.${index}`, { callback })
-  client.subscribe('any', { callback, queue: 'billing' })
   client.subscribe('all', { callback })
   await client.flush()
   return {
@@ -46,9 +45,7 @@ export const open: Open = async (setup, onArrival) => {
       flush: () => client.flush(),
     }),
     async request(invoice, peer) {
-      const reply = await (traffic.hasDefaults
-        ? client.request('any', toJson(invoice))
-        : client.request(`node.${peer}`, toJson(invoice), { timeout: timeoutMs }))
+      const reply = await client.request(`node.${peer}`, toJson(invoice), { timeout: timeoutMs })
       return fromJson(reply.string())
     },
     message: async (invoice, peer) => client.publish(`node.${peer}`, toJson(invoice)),

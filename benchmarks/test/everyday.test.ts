@@ -19,7 +19,7 @@ const machine = {
   date: '2027-01-01',
   commit: 'abcdef0',
   isClean: true,
-  node: 'v24',
+  node: 'v26',
   platform: 'linux',
   cpu: 'a processor',
   cores: 2,
@@ -56,7 +56,7 @@ it('the tables show losses, failures and the real rounds, and nothing that was n
   expect(speedRows(runs).join()).toContain('NATS **0.2** | 0, and 1 of 3 runs broke off |')
   expect(everydayPage(runs)).toContain('| **Nodosum** | 3 (1 failed) |')
   expect(everydayPage(runs)).toContain('| NATS | 1 | 25 / 10 | 200 |  |  |  |  |  | 1.5 |')
-  expect(everydayPage(runs)).not.toMatch(/TLS|publish|joins|NaN/)
+  expect(everydayPage(runs)).not.toMatch(/publish|joins|NaN/)
 })
 
 it('runs of older code do not count, and runs of different rounds give no ratio', () => {
@@ -71,7 +71,7 @@ it('runs of older code do not count, and runs of different rounds give no ratio'
 })
 
 it('the README counts the failed calls of every case, also of one that it otherwise omits', () => {
-  const messages = { case: 'message-50' }
+  const messages = { case: 'message-10' }
   const runs = [run('nodosum', 100), run('nodosum', 900, messages), run('nats', 1_100, messages)]
   expect(speedRows(runs)).toHaveLength(1)
   const failure = '363 calls failed: no session'
@@ -80,7 +80,7 @@ it('the README counts the failed calls of every case, also of one that it otherw
     run('nodosum', 900, { ...messages, failure, figures: { failedCalls: 1_000 } }),
   )
   expect(speedRows(runs).slice(1)).toEqual([
-    '| one-way messages, 50 processes, 250/s: CPU ms per call | **0.9** | NATS 1.1 | 1,363 |',
+    '| one-way messages, 10 processes, 400/s: CPU ms per call | **0.9** | NATS 1.1 | 1,363 |',
   ])
 })
 
@@ -194,7 +194,7 @@ it('a doubled event does not hide a missing one, and the others keep their delay
 
 it('the fit follows a cost per call that rises as traffic gets sparser', () => {
   const cpuUs = {
-    'request-3': 1_400,
+    'cold-100': 20_000,
     'request-10': 3_000,
     'request-50': 7_000,
     'publish-10': 20_000,
@@ -207,11 +207,11 @@ it('the fit follows a cost per call that rises as traffic gets sparser', () => {
 })
 
 it('the fit counts a run with failed calls, and keeps a case that broke off as unchecked', () => {
-  const slow = run('nodosum', 15_000, { case: 'request-100', failure: '855 calls failed' })
+  const slow = run('nodosum', 15_000, { case: 'cold-100', failure: '855 calls failed' })
   const samples = samplesOf([failed, slow])
   expect(samples).toMatchObject([
     { name: 'request-10', busy: Number.NaN },
-    { name: 'request-100', busy: 0.0225 },
+    { name: 'cold-100', busy: 0.01125 },
   ])
   const costs = fitSparseCosts(samples)
   expect(samples.map((sample) => errorOf(sample, costs) < 0.3)).toEqual([false, true])

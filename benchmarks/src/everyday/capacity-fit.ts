@@ -4,7 +4,7 @@ import type { SparseCosts } from '../../../apps/cli/src/capacity/constants.ts'
 import measurements from '../../../apps/cli/src/capacity/measurements.json' with { type: 'json' }
 import { figuresOf, runsOf } from '../saved-runs.ts'
 import { median } from '../statistics.ts'
-import { everydayCases } from './cases.ts'
+import { everydayCases, kilobytes } from './cases.ts'
 import type { Run } from './runs.ts'
 
 /** A case in the terms of the calculator, with the measured share of a core that each process used. */
@@ -17,14 +17,14 @@ interface Sample {
 }
 
 /**
- * Runs with failed calls count too, or the fit would flatter large clusters. The variants are left out, because
- * the calculator has no input for a target, a schema or a warm-up.
+ * Runs with failed calls count too, or the fit would flatter large clusters. Cases with options or keys are left out,
+ * because the calculator has no input for them.
  */
 export function samplesOf(runs: readonly Run[]): Sample[] {
-  return [...everydayCases.keys()].flatMap((name) => {
+  return [...everydayCases].flatMap(([name, { options, phases }]) => {
     const ours = runsOf(runs, name, 'nodosum')
-    if (ours[0] === undefined || !name.startsWith(ours[0].traffic.call)) return []
-    const { call, processes: nodes, perSecond, kilobytes } = ours[0].traffic
+    if (ours[0] === undefined || options !== undefined || phases !== undefined) return []
+    const { call, processes: nodes, perSecond } = ours[0].traffic
     const load: Load = {
       requestsPerS: call === 'request' ? perSecond : 0,
       messagesPerS: { request: 0, message: 1, publish: nodes - 1 }[call] * perSecond,

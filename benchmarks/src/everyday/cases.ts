@@ -10,7 +10,6 @@ export interface EverydayCase {
   readonly processes: number
   /** Calls of the whole cluster. The rates are chosen for two cores. */
   readonly perSecond: number
-  readonly kilobytes: number
   readonly warmUpS: number
   /** How long the handler of a request waits, as for a query. */
   readonly handlerMs?: number
@@ -18,8 +17,6 @@ export interface EverydayCase {
   readonly options?: Pick<NodeOptions, 'transport' | 'hubs'>
   /** Leaves the timeout to the product. */
   readonly hasDefaultTimeout?: boolean
-  /** Leaves the target and the timeout to the product. */
-  readonly hasDefaults?: boolean
   /** Gives each request an idempotency key, and sends it to that key's owner. */
   readonly hasKeys?: boolean
   /** Ends with these faults. Only calls between the nodes that stay are counted. */
@@ -30,6 +27,9 @@ export interface EverydayCase {
   readonly phases?: readonly KeyedPhase[]
 }
 
+/** The size of every payload. */
+export const kilobytes = 1
+
 const titles = { request: 'requests', message: 'one-way messages', publish: 'publishes to all' }
 
 function traffic(call: EverydayCase['call'], processes: number, perSecond: number): EverydayCase {
@@ -39,13 +39,12 @@ function traffic(call: EverydayCase['call'], processes: number, perSecond: numbe
     call,
     processes,
     perSecond,
-    kilobytes: 1,
     warmUpS,
     ...(call === 'request' && { handlerMs: 30 }),
   }
 }
 
-function coldStart(transport: 'auto' | 'quic' | 'h2'): EverydayCase {
+function coldStart(transport: 'auto' | 'quic'): EverydayCase {
   const title = `requests with the default timeout on \`${transport}\``
   return { ...traffic('request', 50, 250), title, hasDefaultTimeout: true, options: { transport } }
 }
@@ -65,54 +64,27 @@ function withKeys(base: EverydayCase): EverydayCase {
   return { ...base, title: `${base.title}, with idempotency keys`, hasKeys: true }
 }
 
-function keyed(
-  processes: number,
-  perSecond: number,
-  warmUpS: number,
-  phases: readonly KeyedPhase[],
-): EverydayCase {
-  return { ...traffic('publish', processes, perSecond), title: 'publishes by key', warmUpS, phases }
+const keyed: EverydayCase = {
+  ...traffic('publish', 30, 50),
+  title: 'publishes by key',
+  warmUpS: 45,
+  phases: ['topic', 'room', 'churn'],
 }
 
-const hubsWithFaults = withHubs(withDefaultTimeout(50, 75), ['kill', 'deploy'])
-const tenCallers = traffic('request', 10, 400)
-
 export const everydayCases: ReadonlyMap<string, EverydayCase> = new Map([
-  ['request-3', traffic('request', 3, 400)],
-  ['request-10', tenCallers],
+  ['request-10', traffic('request', 10, 400)],
   ['request-50', { ...traffic('request', 50, 250), hasJoiner: true }],
-  ['request-100', withDefaultTimeout(100, 150)],
-  ['message-3', traffic('message', 3, 400)],
   ['message-10', traffic('message', 10, 400)],
-  ['message-50', traffic('message', 50, 250)],
-  ['message-100', traffic('message', 100, 150)],
-  ['publish-3', traffic('publish', 3, 150)],
   ['publish-10', traffic('publish', 10, 50)],
-  ['publish-50', traffic('publish', 50, 6)],
-  ['publish-100', traffic('publish', 100, 2)],
-  ['defaults-10', { ...tenCallers, title: 'requests to any node', hasDefaults: true }],
-  ['large-10', { ...tenCallers, title: 'requests of 50 KB', kilobytes: 50, perSecond: 25 }],
-  ['settled-10', { ...tenCallers, title: 'requests after a long warm-up', warmUpS: 180 }],
   ['cold-50', coldStart('auto')],
   ['cold-50-quic', coldStart('quic')],
-  ['cold-50-h2', coldStart('h2')],
   ['cold-100', withDefaultTimeout(100, 75)],
-  // The same rate per process as `cold-100`.
-  ['sparse-10', withDefaultTimeout(10, 7.5)],
-  ['hubs-10', withHubs(withDefaultTimeout(10, 5))],
-  ['hubs-50-faults', hubsWithFaults],
-  ['hubs-50-faults-keys', withKeys(hubsWithFaults)],
+  ['hubs-50-faults-keys', withKeys(withHubs(withDefaultTimeout(50, 75), ['kill', 'deploy']))],
   ['hubs-100', withHubs(withDefaultTimeout(100, 50))],
-  ['hubs-100-kill', withHubs(withDefaultTimeout(100, 75), ['kill'])],
-  ['hubs-100-busy', withHubs(withDefaultTimeout(100, 150))],
-  ['hubs-publish-50', withHubs(traffic('publish', 50, 6))],
-  ['hubs-publish-100', withHubs(traffic('publish', 100, 2))],
-  ['keyed-3', keyed(3, 50, 10, ['topic'])],
-  ['keyed-30', keyed(30, 50, 45, ['topic', 'room', 'churn'])],
-  ['keyed-50', keyed(50, 100, 40, ['topic', 'room'])],
+  ['keyed-30', keyed],
 ])
 
-export const everydaySubjects: readonly string[] = ['nodosum', 'baseline', 'nats', 'sharded', 'tls']
+export const everydaySubjects: readonly string[] = ['nodosum', 'baseline', 'nats', 'sharded']
 
 /** The subjects that `--peers none` omits. `sharded` is Socket.IO's sharded Redis adapter. */
 export const everydayPeers: readonly string[] = ['nats', 'sharded']

@@ -37,18 +37,17 @@ export const everydayGoals: readonly ReturnType<typeof goalFor>[] = [
   goalFor('request-50', 'cpuUs', { to: 'baseline', atMost: 1.15 }),
   goalFor('request-10', 'cpuUs', { to: 'nats', aim: 0.8 }),
   goalFor('request-50', 'cpuUs', { to: 'nats', aim: 0.8 }),
-  goalFor('request-100', 'cpuUs', { to: 'nats', aim: 0.8 }),
+  goalFor('cold-100', 'cpuUs', { to: 'nats', aim: 0.8 }),
   goalFor('publish-10', 'cpuUs', { to: 'baseline', atMost: 1.15 }),
   goalFor('publish-10', 'cpuUs', { to: 'nats', aim: 1 }),
   goalFor('request-10', 'packets', { atMost: 4, aim: 3 }),
   goalFor('request-50', 'coldP99Ms', { to: 'nats', aim: 1 }),
   goalFor('request-50', 'startS', { to: 'baseline', atMost: 1.4 }),
   goalFor('request-50', 'p99Ms', { to: 'nats', aim: 0.8 }),
-  ...['cold-50', 'cold-50-quic', 'cold-50-h2', 'cold-100', 'hubs-100'].map((name) => ({
+  ...['cold-50', 'cold-50-quic', 'cold-100', 'hubs-100'].map((name) => ({
     ...goalFor(name, 'failedCalls', { atMost: 0 }),
     title: `${name}: failed calls beyond the baseline's`,
   })),
-  goalFor('cold-100', 'cpuUs', { to: 'sparse-10', aim: 0.8 }),
   goalFor('hubs-100', 'startS', { to: 'baseline', atMost: 1.1, aim: 0.6 }),
   goalFor('hubs-100', 'connections', { atMost: 700 }),
   goalFor('hubs-100', 'p99Ms', { to: 'cold-100', atMost: 1.5, aim: 1 }),
@@ -58,10 +57,9 @@ export const everydayGoals: readonly ReturnType<typeof goalFor>[] = [
   goalFor('keyed-30', 'roomCpuUs', { to: 'baseline', atMost: 1.15, aim: 0.5 }),
   goalFor('keyed-30', 'topicCpuUs', { to: 'nats', aim: 1 }),
   goalFor('keyed-30', 'roomCpuUs', { to: 'sharded', aim: 1 }),
-  goalFor('keyed-50', 'topicP50Ms', { to: 'baseline', atMost: 1.15, aim: 0.5 }),
-  goalFor('keyed-50', 'roomP50Ms', { to: 'baseline', atMost: 1.15, aim: 0.5 }),
+  goalFor('keyed-30', 'topicP50Ms', { to: 'baseline', atMost: 1.15, aim: 0.5 }),
+  goalFor('keyed-30', 'roomP50Ms', { to: 'baseline', atMost: 1.15, aim: 0.5 }),
   goalFor('keyed-30', 'churnCpuUs', { to: 'baseline', atMost: 1.15, aim: 1 }),
-  goalFor('keyed-3', 'topicCpuUs', { to: 'baseline', atMost: 1.15, aim: 1 }),
 ]
 
 /**

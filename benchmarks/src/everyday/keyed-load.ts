@@ -1,6 +1,7 @@
 /** One process's subscriptions and publishes under keyed traffic. */
 import { type Invoice, invoiceOf } from '../../../apps/cli/src/load-test/invoice.ts'
 import { nowMs, runOpenLoop } from '../../../apps/cli/src/load-test/open-loop.ts'
+import { kilobytes } from './cases.ts'
 import type { Channel, Setup } from './endpoint.ts'
 
 /** A delivery names an event and a process that must get it. */
@@ -57,7 +58,7 @@ export class KeyedLoad {
    */
   async run(label: string, ms: number, churn: number): Promise<Published> {
     const { index, traffic } = this.#setup
-    const { processes, perSecond, kilobytes } = traffic
+    const { processes, perSecond } = traffic
     const template = invoiceOf(kilobytes)
     const expected: Delivery[] = []
     const before = this.#published

@@ -78,8 +78,7 @@ export function keyedPage(all: readonly Run[]): string {
 /** The table of the comparison with other products. */
 export function keyedSummary(all: readonly Run[]): string {
   const runs = keyedRuns(all)
-  const rows = ['keyed-30', 'keyed-50']
-    .flatMap((name) => rowsOf(runs, name, ['nodosum', 'nats', 'sharded']))
+  const rows = rowsOf(runs, 'keyed-30', ['nodosum', 'nats', 'sharded'])
     .filter(({ phase }) => phase !== 'churn')
     .map(({ title, phase, own }) => [
       title,

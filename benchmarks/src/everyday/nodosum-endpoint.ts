@@ -80,13 +80,10 @@ export const open: Open = async (
       }
     },
     request: (invoice, peer) =>
-      node.request(
-        billing.review,
-        invoice,
-        traffic.hasDefaults
-          ? undefined
-          : { ...targetOf(`node-${peer}`), ...(!traffic.hasDefaultTimeout && { timeoutMs }) },
-      ),
+      node.request(billing.review, invoice, {
+        ...targetOf(`node-${peer}`),
+        ...(!traffic.hasDefaultTimeout && { timeoutMs }),
+      }),
     message: (invoice, peer) => node.send(billing.file, invoice, { to: `node-${peer}` }),
     publish: (invoice) => node.publish(issued, key, invoice),
   }

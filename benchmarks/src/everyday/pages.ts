@@ -8,7 +8,6 @@ const names: Readonly<Record<string, string>> = {
   nodosum: '**Nodosum**',
   nats: 'NATS',
   sharded: 'sharded Redis adapter',
-  tls: 'bare TLS',
 }
 
 /** The failed calls of all these runs. */

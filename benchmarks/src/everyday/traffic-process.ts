@@ -4,7 +4,7 @@ import { inspect } from 'node:util'
 import { type Invoice, invoiceOf } from '../../../apps/cli/src/load-test/invoice.ts'
 import { callsOf, nowMs, runOpenLoop } from '../../../apps/cli/src/load-test/open-loop.ts'
 import { handleCommands } from '../child.ts'
-import { everydayPeers } from './cases.ts'
+import { everydayPeers, kilobytes } from './cases.ts'
 import type { ChannelKind, Endpoint, Open, Setup } from './endpoint.ts'
 import { type Delivery, KeyedLoad, type Observed, type Published } from './keyed-load.ts'
 
@@ -72,11 +72,11 @@ function aimAt(members: readonly number[]): void {
 function moduleOf(subject: string): Promise<{ open: Open }> {
   if (everydayPeers.includes(subject))
     return import(new URL(`../../peers/${subject}-endpoint.ts`, import.meta.url).href)
-  return subject === 'tls' ? import('./tls-endpoint.ts') : import('./nodosum-endpoint.ts')
+  return import('./nodosum-endpoint.ts')
 }
 
 async function load(ms: number): Promise<Reply> {
-  const { call, processes, perSecond, kilobytes } = setup.traffic
+  const { call, processes, perSecond } = setup.traffic
   const share = { index: setup.index, processes, perSecond, ms }
   loading = new AbortController()
   const template = invoiceOf(kilobytes)

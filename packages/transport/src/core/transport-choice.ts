@@ -111,7 +111,7 @@ const sampledBytesPerSecond = 32_768
 
 /**
  * After a pause, that rate must last this long, unless the connection is busy. Otherwise an occasional large
- * message would keep both ends sampling for ever (benchmark `large-10`).
+ * message would keep both ends sampling for ever.
  */
 const sustained = { ms: 8_000, pauseMs: 1_500 }
 
