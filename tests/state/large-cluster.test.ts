@@ -1,5 +1,5 @@
 // @module-tag ci
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { keys, startCounters } from './counters.ts'
 
 // Enough for the rules of a large cluster, and more than the simulator's scenarios have.
@@ -58,6 +58,60 @@ it('serves the keys of a new member from their earlier owners, for as long as it
   await cluster.run(Promise.all(moving.map((key) => add('n0', key))))
   expect(cluster.node('n1').metrics().state.counters?.uses).toBe(moving.length)
   expect(violations).toEqual([])
+})
+
+describe('a drain just after another member has started', () => {
+  /** Restarts n1, which cannot claim its keys while n2 is paused. */
+  async function startNewcomer(isHindered: boolean) {
+    const counters = await startCounters({ nodes, source: 'handover', network: { delayMs: 2 } })
+    const { cluster, addToEach } = counters
+    await addToEach('n0')
+    await cluster.run(cluster.node('n1').drain())
+    await cluster.run(cluster.node('n1').close())
+    await cluster.advance(2_000)
+    if (isHindered) cluster.pause('n2')
+    await cluster.restart('n1')
+    const stateOf = (id: string) =>
+      cluster
+        .node('n3')
+        .members()
+        .find(({ nodeId }) => nodeId === id)?.state
+    while (stateOf('n1') !== 'alive') await cluster.advance(10)
+    return { ...counters, isAnnounced: () => stateOf('n3') === 'draining' }
+  }
+
+  it('is prompt if that member can reach all', async () => {
+    const { cluster, violations, addToEach } = await startNewcomer(false)
+    await cluster.advance(1_000)
+    const { complete, durationMs } = await cluster.run(cluster.node('n3').drain())
+    expect([complete, durationMs < 1_000]).toEqual([true, true])
+    expect([await addToEach('n0'), violations]).toEqual([new Set([2]), []])
+  })
+
+  it('keeps serving until that member has its keys', async () => {
+    const { cluster, violations, addToEach, isAnnounced } = await startNewcomer(true)
+    const drained = cluster.node('n3').drain()
+    await cluster.advance(1_000)
+    expect(isAnnounced()).toBe(false)
+    cluster.resume('n2')
+    const { complete, durationMs } = await cluster.run(drained)
+    expect([complete, durationMs < 4_000]).toEqual([true, true])
+    expect([await addToEach('n0'), violations]).toEqual([new Set([2]), []])
+  })
+
+  it.each([
+    [5_000, {}],
+    [1_000, { deadlineMs: 4_000 }],
+  ])('waits for at most %i ms with the options %j', async (waitMs, options) => {
+    const { cluster, isAnnounced } = await startNewcomer(true)
+    const drained = cluster.node('n3').drain(options)
+    await cluster.advance(waitMs - 100)
+    expect(isAnnounced()).toBe(false)
+    await cluster.advance(200)
+    expect(isAnnounced()).toBe(true)
+    cluster.resume('n2')
+    await cluster.run(drained)
+  })
 })
 
 it.each(

@@ -15,6 +15,7 @@ import {
   parsePermission,
   parseRequest,
 } from './messages.ts'
+import { Newcomers } from './newcomers.ts'
 import { PeerRecords } from './peer-records.ts'
 import type { Peer, Peers } from './peers.ts'
 import type { StateHost } from './types.ts'
@@ -81,14 +82,13 @@ export class Claims {
   readonly #deps: ClaimsDependencies
   readonly #self: NodeId
   readonly #records: PeerRecords
+  readonly #newcomers: Newcomers
   /** The peers that `checkNewPeers` is waiting for. */
   readonly #checking = new Set<NodeId>()
   /** No peer holds a key that this node owns among these nodes, except for those in `#busy`. */
   #held: readonly NodeId[] | null = null
   /** While `#held` is null only because of an accusation: the clear peers that speak for the others. */
   #sample: readonly NodeId[] | null = null
-  /** The last result of `serving`, and the two lists that it follows from. */
-  #serving: Record<'candidates' | 'held' | 'nodes', readonly NodeId[]> | null = null
   #busy = new Map<string, NodeId>()
   #claim: Claim | null = null
   #clock = 0
@@ -107,6 +107,7 @@ export class Claims {
     this.#deps = deps
     this.#self = deps.host.environment.self
     this.#records = new PeerRecords(deps.host.environment.scheduler)
+    this.#newcomers = new Newcomers(deps.host, deps.peers)
   }
 
   /** Whether values may be in flight to or from this node. A leave would overtake them, and lose them. */
@@ -130,25 +131,13 @@ export class Claims {
     return this.#isInDoubt && this.#witnesses.size + this.#deps.peers.others().length > 0
   }
 
-  /**
-   * Returns the candidates without the new members of a large cluster that have not pulled from this node. Each of them
-   * must first connect to all others, and its keys would be out of use for that long.
-   */
+  get hasNewcomer(): boolean {
+    return this.#newcomers.areClaiming(this.#held)
+  }
+
+  /** Returns the candidates that use their keys already. */
   serving(candidates: readonly NodeId[]): readonly NodeId[] {
-    const held = this.#held
-    if (held === null || held === candidates) return candidates
-    if (this.#serving?.candidates !== candidates || this.#serving.held !== held) {
-      const { peers, host } = this.#deps
-      const isNew = (node: NodeId): boolean =>
-        !held.includes(node) &&
-        peers.holders.includes(node) &&
-        (host.environment.directory.firstContactDelayMs?.(node) ?? 0) > 0
-      const nodes = candidates.includes(this.#self)
-        ? candidates.filter((node) => !isNew(node))
-        : candidates
-      this.#serving = { candidates, held, nodes }
-    }
-    return this.#serving.nodes
+    return this.#newcomers.serving(candidates, this.#held)
   }
 
   /** Whether this node may use a key that it owns among `candidates`. If not, a running claim takes it next. */
@@ -549,6 +538,7 @@ export class Claims {
       this.#sample = null
     } else if (this.#held?.includes(from) === false) this.#hold([...this.#held, from])
     const record = this.#records.of([from, boot])
+    if (record.seen === 0 && record.pull === null) this.#newcomers.pulled(from, record.sinceMs)
     record.isClear = view.includes(this.#self) && (record.isClear || pull.isClear === true)
     if (record.pull?.stamp !== stamp) this.#deps.checkPeerView(view)
     const cursor = record.pull?.stamp === stamp ? record.pull.cursor : this.#deps.handover.cursor()

@@ -66,6 +66,7 @@ export class StateRegistry implements Guest {
   }
 
   has(work: GuestWork): boolean {
+    if (work === 'newcomer') return this.#states.values().some((state) => state.hasNewcomer)
     return work === 'handover' && this.#states.values().some((state) => state.isBusy)
   }
 

@@ -80,6 +80,7 @@ export async function drain(
       relays?.topology.drain()
       relayDeadlineMs = scheduler.nowMs() + relayHandoffMs
     },
+    noticeMaxMs,
   )
   await run.waitWhile(
     () => relays !== null && relays.topology.forwarding > 0 && scheduler.nowMs() < relayDeadlineMs,
