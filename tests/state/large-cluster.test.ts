@@ -1,5 +1,6 @@
 // @module-tag ci
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { Claims } from '../../packages/messaging/src/state/claims.ts'
 import { keys, startCounters } from './counters.ts'
 
 // Enough for the rules of a large cluster, and more than the simulator's scenarios have.
@@ -61,15 +62,15 @@ it('serves the keys of a new member from their earlier owners, for as long as it
 })
 
 describe('a drain just after another member has started', () => {
-  /** Restarts n1, which cannot claim its keys while n2 is paused. */
-  async function startNewcomer(isHindered: boolean) {
+  /** Restarts n1 after the hindrance has begun. */
+  async function startNewcomer(hinder?: (cluster: { pause(id: string): void }) => void) {
     const counters = await startCounters({ nodes, source: 'handover', network: { delayMs: 2 } })
     const { cluster, addToEach } = counters
     await addToEach('n0')
     await cluster.run(cluster.node('n1').drain())
     await cluster.run(cluster.node('n1').close())
     await cluster.advance(2_000)
-    if (isHindered) cluster.pause('n2')
+    hinder?.(cluster)
     await cluster.restart('n1')
     const stateOf = (id: string) =>
       cluster
@@ -81,7 +82,7 @@ describe('a drain just after another member has started', () => {
   }
 
   it('is prompt if that member can reach all', async () => {
-    const { cluster, violations, addToEach } = await startNewcomer(false)
+    const { cluster, violations, addToEach } = await startNewcomer()
     await cluster.advance(1_000)
     const { complete, durationMs } = await cluster.run(cluster.node('n3').drain())
     expect([complete, durationMs < 1_000]).toEqual([true, true])
@@ -89,7 +90,9 @@ describe('a drain just after another member has started', () => {
   })
 
   it('keeps serving until that member has its keys', async () => {
-    const { cluster, violations, addToEach, isAnnounced } = await startNewcomer(true)
+    const { cluster, violations, addToEach, isAnnounced } = await startNewcomer((all) =>
+      all.pause('n2'),
+    )
     const drained = cluster.node('n3').drain()
     await cluster.advance(1_000)
     expect(isAnnounced()).toBe(false)
@@ -103,13 +106,17 @@ describe('a drain just after another member has started', () => {
     [5_000, {}],
     [1_000, { deadlineMs: 4_000 }],
   ])('waits for at most %i ms with the options %j', async (waitMs, options) => {
-    const { cluster, isAnnounced } = await startNewcomer(true)
+    const claim = vi.spyOn(Claims.prototype, 'ensure')
+    onTestFinished(() => claim.mockRestore())
+    const { cluster, isAnnounced } = await startNewcomer(() =>
+      claim.mockImplementation(() => undefined),
+    )
     const drained = cluster.node('n3').drain(options)
     await cluster.advance(waitMs - 100)
     expect(isAnnounced()).toBe(false)
     await cluster.advance(200)
     expect(isAnnounced()).toBe(true)
-    cluster.resume('n2')
+    claim.mockRestore()
     await cluster.run(drained)
   })
 })
