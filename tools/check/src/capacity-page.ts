@@ -155,7 +155,7 @@ ${constantsTable()}
 Sparse calls cost more, because they find caches and code cold. So w counts at least
 ${sparseCostsText()}. These coefficients are fitted to
 [everyday traffic](../benchmarks/RESULTS.md#everyday-traffic) with objects of 1 KB, including the runs in which calls failed.
-A test keeps the CPU estimate for HTTP/2 within 30 % of those results. All constants and those runs come from a 2 GHz Xeon, and a newer processor may need half the time.
+A test keeps the CPU estimate for HTTP/2 within 30 % of those results. All constants and those runs come from two shared cores of an ${measurements.machine.cpu}, whose speed varies by a factor of two.
 
 \`node bootstrap.mjs node -C nodosum-source benchmarks/src/capacity-trial.ts 10 50 100\` checks the formulas against real clusters of those
 sizes; a test does so with 10. Memory and traffic may differ by a factor of 2, and CPU time by a factor of 3.
