@@ -1,6 +1,6 @@
 /** NATS under everyday traffic. */
 import { connect, type Msg } from '@nats-io/transport-node'
-import { fromJson, toJson } from '../../apps/cli/src/load-test/invoice.ts'
+import { Invoice } from '../../apps/cli/src/load-test/invoice.ts'
 import {
   type Endpoint,
   type Open,
@@ -9,6 +9,9 @@ import {
   timeoutMs,
 } from '../src/everyday/endpoint.ts'
 import { startBroker } from './broker.ts'
+
+const toJson = (invoice: Invoice): string => JSON.stringify(Invoice.parse(invoice))
+const fromJson = (text: string): Invoice => Invoice.parse(JSON.parse(text))
 
 async function startServer({ directory, host }: Setup): Promise<Endpoint['broker']> {
   // This module loads Nodosum's certificate code, which the other clients do not need.

@@ -36,11 +36,3 @@ export function invoiceOf(kilobytes: number): Invoice {
   }))
   return { dueMs: 0, account: 'account-504417', isSettled: false, lines }
 }
-
-export function toJson(invoice: Invoice): string {
-  return JSON.stringify(Invoice.parse(invoice))
-}
-
-export function fromJson(text: string): Invoice {
-  return Invoice.parse(JSON.parse(text))
-}
