@@ -1,6 +1,7 @@
 // @module-tag ci
 import { Outbox } from '@nodosum/jobs/internal'
 import { expect, it, onTestFinished, vi } from 'vitest'
+import { StoreQueries } from '../../packages/jobs/src/node/store-queries.ts'
 import { createPostgresTables, postgresStore } from '../../packages/store/src/index.ts'
 import { onePostgres } from '../../tools/test-support/src/postgres-server.ts'
 import { type JobClusterOptions, jobCluster, postgresStores, work } from './job-cluster.ts'
@@ -8,12 +9,11 @@ import { type JobClusterOptions, jobCluster, postgresStores, work } from './job-
 const postgres = onePostgres()
 let schemas = 0
 
-/** Starts three nodes with a backlog, and records which of them scan the table. */
-async function start(options: JobClusterOptions['options'] = {}) {
+/** Starts nodes with a backlog, and records which of them scan the table. */
+async function start(options: JobClusterOptions['options'] = {}, nodes = ['a', 'b', 'c']) {
   const { pool } = await postgres()
   const schema = `counts_${++schemas}`
   await createPostgresTables(pool, { schema })
-  const nodes = ['a', 'b', 'c']
   const scans: string[] = []
   const cutOff = new Set<string>()
   const clientOf = (node: string) => ({
@@ -38,7 +38,9 @@ async function start(options: JobClusterOptions['options'] = {}) {
       const { stored } = cluster.node(node).metrics()
       return stored?.pending === total && stored.jobs?.[0]?.waiting === total && stored.bytes > 0
     }
-    await cluster.until('the jobs are counted', () => readers.every(showsAll), { withinMs: 6_000 })
+    await cluster.until('the jobs are counted', () => readers.every(showsAll), {
+      withinMs: 2_000 * nodes.length,
+    })
     return [...new Set(scans)].sort()
   }
   await scannersFor(...nodes)
@@ -54,6 +56,19 @@ it('one node counts for all, until it loses the database', async () => {
   cutOff.add('a')
   expect(await scannersFor('b', 'c')).toEqual(['b', 'c'])
   cutOff.clear()
+})
+
+it('no node passes the count on to more than eight others', async () => {
+  const nodes = [...'abcdefghijk']
+  const { scannersFor } = await start({}, nodes)
+  const answer = vi.spyOn(StoreQueries.prototype, 'answer')
+  onTestFinished(() => answer.mockRestore())
+  await scannersFor(...nodes)
+  const askers = new Map<unknown, Set<unknown>>()
+  for (const [at, [{ verb }, { from }]] of answer.mock.calls.entries())
+    if (verb === 'sharedCount') askers.getOrInsert(answer.mock.contexts[at], new Set()).add(from)
+  const groups = [...askers.values()].map((group) => [...group].sort().join(''))
+  expect(groups.sort()).toEqual(['bcdefghi', 'jk'])
 })
 
 it('counts stay fresh while the counting node is silent', async () => {

@@ -14,6 +14,9 @@ import { parseStoredCall } from './stored-json.ts'
 /** A holder that is slower than this counts as one that cannot be asked. */
 const holderTimeoutMs = 1_000
 
+/** If all nodes asked the first for its count, its calls would time out on a starved machine (benchmark `shop-50`). */
+const askersMax = 8
+
 /** Answers the calls of `node.jobs`, of any node, from this node's store. */
 export class StoreQueries {
   readonly #host: JobHost
@@ -24,12 +27,15 @@ export class StoreQueries {
     this.#stored = stored
   }
 
-  /** The first node of the store counts it. A node that may not use the admin channel is not trusted with that. */
+  /**
+   * The first node of the store counts it, and the others form a tree below it. A node that may not use the admin channel
+   * is trusted with neither.
+   */
   readonly countingNode: CountingNode = {
     nodes: () => storeMembers(this.#host.directory, this.#stored().sharedId).length,
     find: () => {
-      const node = this.peers().find((peer) => this.#mayCount(peer))
-      return node === this.#host.self ? undefined : node
+      const before = this.peers().filter((peer) => peer < this.#host.self && this.#mayCount(peer))
+      return before[Math.floor((before.length - 1) / askersMax)]
     },
     ask: async (node, ageMaxMs, timeoutMs) => {
       const countOf = this.#stored().sharedId
@@ -77,7 +83,7 @@ export class StoreQueries {
       attemptOf: (id) => outbox.attemptOf(id),
       // Of the nodes that share a store, only the first recounts it for dashboards.
       report: (application) => outbox.jobReport(application, (this.peers()[0] ?? self) >= self),
-      ownCount: (ageMaxMs) => outbox.counter.own(ageMaxMs),
+      recentCount: (ageMaxMs) => outbox.counter.shared(ageMaxMs),
       savedActivity: (application) => outbox.monitor.saved.report(application),
       queueOf: outbox.completer.queueOfLetter,
       handoffInFlight: () => outbox.handoffInFlight,

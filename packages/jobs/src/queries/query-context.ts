@@ -41,6 +41,6 @@ export interface QueryContext extends AccessContext {
   settleClaim?(job: StoredJob): Promise<unknown>
   /** Absent in a process that runs no jobs. */
   report?(application: string | undefined): JobReport
-  ownCount?(ageMaxMs: number): Promise<StoreCount>
+  recentCount?(ageMaxMs: number): Promise<StoreCount>
   savedActivity?(application: string | undefined): Promise<JobReport['saved']>
 }

@@ -23,7 +23,7 @@ export async function sharedCount(
 ): Promise<StoreCount | null> {
   if (countOf === null || countOf !== context.store.shared?.id || isDeniedAdmin(context))
     return null
-  return (await context.ownCount?.(ageMaxMs).catch(() => null)) ?? null
+  return (await context.recentCount?.(ageMaxMs).catch(() => null)) ?? null
 }
 
 export async function report(

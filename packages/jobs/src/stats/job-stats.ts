@@ -206,8 +206,8 @@ export class JobStats {
       this.#isStale = false
       try {
         const { counts, ageMs, tookMs } = await (this.#sharesCount()
-          ? this.counter.shared(Math.max(countIntervalMinMs, intervalMs))
-          : this.counter.own(0))
+          ? this.counter.shared(Math.max(countIntervalMinMs, intervalMs, spacingMs / 2))
+          : this.counter.own())
         this.#countedMs = scheduler.nowMs() - ageMs
         this.#countedWallMs = Math.floor(scheduler.wallMs() - ageMs - tookMs)
         // A count that began for another node may lack this node's latest writes.

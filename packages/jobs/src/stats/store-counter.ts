@@ -15,7 +15,7 @@ export interface StoreCount {
   readonly ageMs: number
 }
 
-/** Reaches the node that counts a shared store for all of its nodes. */
+/** Reaches the node from which this one gets the count of a shared store. */
 export interface CountingNode {
   /** The number of nodes that share the store. */
   nodes(): number
@@ -51,29 +51,32 @@ export class StoreCounter {
     return nodes > spacing.nodesWithout ? Math.min(spacing.maxMs, nodes * spacing.perNodeMs) : 0
   }
 
-  /** Scans the store, unless this node has done so within `ageMaxMs`. */
-  async own(ageMaxMs: number): Promise<StoreCount> {
-    const ageMs = this.#dependencies.scheduler.nowMs() - (this.#last?.atMs ?? 0)
-    if (this.#last !== null && ageMs < ageMaxMs) return { ...this.#last.count, ageMs }
+  async own(): Promise<StoreCount> {
     this.#scanning ??= this.#scan().finally(() => {
       this.#scanning = null
     })
     return await this.#scanning
   }
 
-  /** Asks the counting node, and falls back to `own`. */
+  /** Returns the last count if it is recent enough. Otherwise asks the counting node, and falls back to `own`. */
   async shared(ageMaxMs: number): Promise<StoreCount> {
     const { store, scheduler, countingNode } = this.#dependencies
-    if (store.shared === null) return await this.own(0)
+    if (store.shared === null) return await this.own()
+    const ageMs = scheduler.nowMs() - (this.#last?.atMs ?? 0)
+    if (this.#last !== null && ageMs < ageMaxMs) return { ...this.#last.count, ageMs }
     const node = countingNode?.find()
     if (!node || (node === this.#failed?.node && scheduler.nowMs() < this.#failed.untilMs))
-      return await this.own(ageMaxMs)
+      return await this.own()
     // A large table has a long interval, and takes long to scan.
     const timeoutMs = Math.ceil(Math.max(timeoutMinMs, ageMaxMs / 10))
     const count = await countingNode?.ask(node, ageMaxMs, timeoutMs).catch(() => null)
-    if (count) store.shared.queues.adoptCount(count.counts, count.bytes, count.scannedBytes)
-    else this.#failed = { node, untilMs: scheduler.nowMs() + askAgainMs }
-    return count ?? (await this.own(ageMaxMs))
+    if (!count) {
+      this.#failed = { node, untilMs: scheduler.nowMs() + askAgainMs }
+      return await this.own()
+    }
+    store.shared.queues.adoptCount(count.counts, count.bytes, count.scannedBytes)
+    this.#last = { count, atMs: scheduler.nowMs() - count.ageMs }
+    return count
   }
 
   async #scan(): Promise<StoreCount> {
