@@ -1,9 +1,12 @@
 // @module-tag ci
-import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import type { NodeId } from '../../packages/kernel/src/index.ts'
+import { rendezvousOwner } from '../../packages/messaging/src/routing/rendezvous.ts'
 import { Claims } from '../../packages/messaging/src/state/claims.ts'
+import { Peers } from '../../packages/messaging/src/state/peers.ts'
 import { keys, startCounters } from './counters.ts'
 
-// Enough for the rules of a large cluster, and more than the simulator's scenarios have.
+// Enough for the rules of a large cluster.
 const nodes = Array.from({ length: 12 }, (_, n) => `n${n}`)
 const seeds = [1, 2]
 
@@ -61,64 +64,70 @@ it('serves the keys of a new member from their earlier owners, for as long as it
   expect(violations).toEqual([])
 })
 
-describe('a drain just after another member has started', () => {
-  /** Restarts n1 after the hindrance has begun. */
-  async function startNewcomer(hinder?: (cluster: { pause(id: string): void }) => void) {
-    const counters = await startCounters({ nodes, source: 'handover', network: { delayMs: 2 } })
-    const { cluster, addToEach } = counters
-    await addToEach('n0')
-    await cluster.run(cluster.node('n1').drain())
-    await cluster.run(cluster.node('n1').close())
-    await cluster.advance(2_000)
-    hinder?.(cluster)
-    await cluster.restart('n1')
-    const stateOf = (id: string) =>
-      cluster
-        .node('n3')
-        .members()
-        .find(({ nodeId }) => nodeId === id)?.state
-    while (stateOf('n1') !== 'alive') await cluster.advance(10)
-    return { ...counters, isAnnounced: () => stateOf('n3') === 'draining' }
-  }
-
-  it('is prompt if that member can reach all', async () => {
-    const { cluster, violations, addToEach } = await startNewcomer()
-    await cluster.advance(1_000)
-    const { complete, durationMs } = await cluster.run(cluster.node('n3').drain())
-    expect([complete, durationMs < 1_000]).toEqual([true, true])
-    expect([await addToEach('n0'), violations]).toEqual([new Set([2]), []])
+it('hands the keys of a draining node over without a new member that cannot answer', async () => {
+  const { cluster, violations, add, addToEach, keysOf } = await startCounters({
+    ...{ nodes, source: 'handover' },
+    network: { delayMs: 2 },
   })
+  const moving = keysOf('n1')
+  const leaver = nodes.slice(2).find((id) => keysOf(id).length > 1) as string
+  const ownerWithout = (key: string, id: string) =>
+    rendezvousOwner(key, nodes.filter((one) => one !== id) as NodeId[])
+  // A key that moves from the draining node to the new member has to wait.
+  const served = [...keysOf(leaver), ...moving].filter(
+    (key) => ownerWithout(key, 'n1') !== leaver || ownerWithout(key, leaver) !== 'n1',
+  )
+  await addToEach('n0')
+  await cluster.run(cluster.node('n1').drain())
+  await cluster.run(cluster.node('n1').close())
+  await cluster.advance(2_000)
+  // Its claim cannot start, as if it were still connecting.
+  const ensure = vi.spyOn(Claims.prototype, 'ensure').mockImplementation(() => undefined)
+  onTestFinished(() => ensure.mockRestore())
+  await cluster.restart('n1')
+  await cluster.converge()
+  cluster.pause('n1')
+  ensure.mockRestore()
 
-  it('keeps serving until that member has its keys', async () => {
-    const { cluster, violations, addToEach, isAnnounced } = await startNewcomer((all) =>
-      all.pause('n2'),
-    )
-    const drained = cluster.node('n3').drain()
-    await cluster.advance(1_000)
-    expect(isAnnounced()).toBe(false)
-    cluster.resume('n2')
-    const { complete, durationMs } = await cluster.run(drained)
-    expect([complete, durationMs < 4_000]).toEqual([true, true])
-    expect([await addToEach('n0'), violations]).toEqual([new Set([2]), []])
-  })
+  const drained = cluster.node(leaver).drain()
+  await cluster.advance(300)
+  const counts: number[] = []
+  for (const key of served) void add('n0', key).then((count) => counts.push(count))
+  await cluster.advance(500)
+  expect(counts).toEqual(served.map(() => 2))
 
-  it.each([
-    [5_000, {}],
-    [1_000, { deadlineMs: 4_000 }],
-  ])('waits for at most %i ms with the options %j', async (waitMs, options) => {
-    const claim = vi.spyOn(Claims.prototype, 'ensure')
-    onTestFinished(() => claim.mockRestore())
-    const { cluster, isAnnounced } = await startNewcomer(() =>
-      claim.mockImplementation(() => undefined),
-    )
-    const drained = cluster.node('n3').drain(options)
-    await cluster.advance(waitMs - 100)
-    expect(isAnnounced()).toBe(false)
-    await cluster.advance(200)
-    expect(isAnnounced()).toBe(true)
-    claim.mockRestore()
-    await cluster.run(drained)
+  cluster.resume('n1')
+  expect(await cluster.run(drained)).toMatchObject({ complete: true, stateLost: 0 })
+  await cluster.advance(2_000)
+  await addToEach('n0')
+  expect(cluster.node('n1').metrics().state.counters?.uses).toBeGreaterThanOrEqual(moving.length)
+  expect(violations).toEqual([])
+})
+
+it.each([
+  ['three peers if nobody suspects it', 'none', 3],
+  ['all peers if they suspect it', 'deaf', 11],
+  ['all peers if it has heard an accusation', 'heard', 11],
+])('a node that has stalled asks %s', async (_, accusation, count) => {
+  const { cluster, violations, add, addToEach, keysOf } = await startCounters({
+    ...{ nodes, source: 'handover' },
+    network: { delayMs: 2 },
   })
+  await addToEach('n0')
+  const key = keysOf('n1')[0] as string
+  const holds = vi.spyOn(Claims.prototype, 'holds')
+  const request = vi.spyOn(Peers.prototype, 'request')
+  onTestFinished(() => void vi.restoreAllMocks())
+  await cluster.run(add('n1', key))
+  // Gossip decides by chance whether a real pause draws an accusation. The scenario `state-large-swarm` has real ones.
+  const claims = holds.mock.contexts[0] as Claims
+  if (accusation === 'deaf') vi.spyOn(Peers.prototype, 'isAlive').mockReturnValue(false)
+  claims.paused([])
+  if (accusation === 'heard') claims.accused()
+
+  expect(await cluster.run(add('n0', key))).toBe(3)
+  expect(new Set(request.mock.calls.map(([[id]]) => id)).size).toBe(count)
+  expect(violations).toEqual([])
 })
 
 it.each(

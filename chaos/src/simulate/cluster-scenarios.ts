@@ -27,7 +27,7 @@ function entriesOf<Scenario extends Omit<ClusterScenario, 'workload'>>(
   Workload: new (cluster: SimulatedCluster, scenario: Scenario) => ClusterWorkload,
 ): [string, ClusterScenario][] {
   return scenarios.map((scenario) => {
-    const { name, summary } = scenario
-    return [name, { name, summary, workload: (cluster) => new Workload(cluster, scenario) }]
+    const { name, summary, nodes } = scenario
+    return [name, { name, summary, nodes, workload: (cluster) => new Workload(cluster, scenario) }]
   })
 }

@@ -24,6 +24,8 @@ const cases: readonly (readonly [string, seeds: number[], events: string[]])[] =
   ['state-database', [1], [...restarts, 'confirmed', 'moves with load']],
   // 32: a node kept its entries after a one-way partition.
   ['state-swarm', [1, 2, 3, 32, 1229], [...outages, 'confirmed', 'moves with load']],
+  ['state-large', [1, 2], [...restarts, 'fault pause', 'moves with handover']],
+  ['state-large-swarm', [1], [...restarts, 'fault pause', 'confirmed']],
   ['limits-orderly', [1], [...restarts, 'confirmed', 'limited', 'resets']],
   ['limits-swarm', [1], ['fault kill', 'limited', 'rejections']],
 ]

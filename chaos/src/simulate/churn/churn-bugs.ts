@@ -4,6 +4,7 @@ import { LastCounts } from '../../../../packages/adapters/src/rate-limit/last-co
 import { Claims } from '../../../../packages/messaging/src/state/claims.ts'
 import { EntryTable } from '../../../../packages/messaging/src/state/entry-table.ts'
 import { Handover } from '../../../../packages/messaging/src/state/handover.ts'
+import { HeldKeys } from '../../../../packages/messaging/src/state/held-keys.ts'
 import { Feed } from '../../../../packages/messaging/src/topics/feed.ts'
 import { Feeds } from '../../../../packages/messaging/src/topics/feeds.ts'
 import { HandlerSubscription } from '../../../../packages/messaging/src/topics/handler-subscription.ts'
@@ -157,6 +158,18 @@ export const plantedChurnBugs: readonly ChurnBug[] = [
     breaks: 'no owner resumes from a stale copy',
     place: ['state-swarm', 1],
     plant: () => replaced(EntryTable.prototype, 'invalidate', () => () => undefined),
+  },
+  {
+    name: 'serves-every-key-of-a-newcomer',
+    says: "A node that has spared a new member serves that member's keys from a draining node too.",
+    breaks: 'no confirmed update is lost',
+    place: ['state-large', 1],
+    plant: () =>
+      replaced(HeldKeys.prototype, 'has', (right) => {
+        return function has(this: HeldKeys, key, candidates) {
+          return this.view === candidates || right.call(this, key, candidates)
+        }
+      }),
   },
   {
     name: 'never-claims',

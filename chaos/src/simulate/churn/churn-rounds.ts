@@ -13,6 +13,7 @@ export type ChurnFault =
   | 'drain'
   | 'drain and restart'
   | 'rolling restart'
+  | 'drain during a join'
   | 'kill'
   | 'kill and restart'
   | 'pause'
@@ -25,6 +26,7 @@ export type ChurnFault =
 export interface ChurnScenario {
   readonly name: string
   readonly summary: string
+  readonly nodes?: number
   readonly faults: readonly ChurnFault[]
   readonly workload: (log: RunLog, toss: () => boolean) => Workload
 }
@@ -136,6 +138,8 @@ export class ChurnRounds implements ClusterWorkload {
           await this.#cluster.wait(this.#drawMs([10, 1_500]))
         }
         return
+      case 'drain during a join':
+        return await this.#drainDuringJoin()
       case 'pause':
         return await this.#pause(outagesMaxMs)
       case 'stall':
@@ -149,6 +153,17 @@ export class ChurnRounds implements ClusterWorkload {
       case 'death behind a partition':
         return await this.#killBehindPartition()
     }
+  }
+
+  /** A third node pauses, so that the new one cannot take its keys yet. */
+  async #drainDuringJoin(): Promise<void> {
+    const stopped = await this.#stop('drain')
+    await this.#cluster.wait(this.#drawMs([1_500]))
+    const drainLater = async (): Promise<void> => {
+      await this.#cluster.wait(this.#drawMs([300, 2_000]))
+      await this.#restart(await this.#stop('drain'))
+    }
+    await Promise.all([this.#pause([2_500]), this.#restart(stopped), drainLater()])
   }
 
   async #breakConnections(): Promise<void> {

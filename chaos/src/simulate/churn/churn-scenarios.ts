@@ -129,6 +129,26 @@ export const churnScenarios: readonly ChurnScenario[] = [
       new StateWorkload(log, { writesThrough: toss(), handsOver: toss(), isLossless: false }),
   },
   {
+    name: 'state-large',
+    summary: 'state per key among 12, through joins that overlap with drains: no lost update',
+    nodes: 12,
+    faults: ['drain during a join', 'drain during a join', 'break'],
+    workload: (log, toss) =>
+      new StateWorkload(log, {
+        ...{ writesThrough: false, handsOver: true, isLossless: true },
+        // With few keys, some nodes have none, and are not pulled from.
+        keys: toss() ? 12 : 100,
+      }),
+  },
+  {
+    name: 'state-large-swarm',
+    summary: 'state per key among 12, through such joins, kills and pauses: no stale copy',
+    nodes: 12,
+    faults: ['drain during a join', 'stall', 'stall', 'short pause', ...outages],
+    workload: (log, toss) =>
+      new StateWorkload(log, { writesThrough: toss(), handsOver: toss(), isLossless: false }),
+  },
+  {
     name: 'limits-orderly',
     summary: 'rate limits in a small table through joins and drains: exact counts',
     faults: orderly,

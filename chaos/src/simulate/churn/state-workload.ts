@@ -18,13 +18,14 @@ const copySchema = z.object({
   expiresAtMs: z.number().optional(),
   updates: z.array(z.number()),
 })
-const keys = Array.from({ length: 12 }, (_, index) => `k${index}`)
 
 interface StateSettings {
   readonly writesThrough: boolean
   readonly handsOver: boolean
   /** Whether a copy is written to the database when it leaves memory. */
   readonly unloads?: boolean
+  /** Default: 12. */
+  readonly keys?: number
   readonly entriesMax?: number
   /** A copy expires this long after its first use. */
   readonly lifetimeMs?: number
@@ -36,6 +37,7 @@ interface StateSettings {
 export class StateWorkload implements Workload {
   readonly #log: RunLog
   readonly #settings: StateSettings
+  readonly #keys: readonly string[]
   readonly #checker: StateChecker
   readonly #messages: KeyedMessageChecker
   readonly #database = new Map<string, readonly number[]>()
@@ -44,13 +46,14 @@ export class StateWorkload implements Workload {
   constructor(log: RunLog, settings: StateSettings) {
     this.#log = log
     this.#settings = settings
+    this.#keys = Array.from({ length: settings.keys ?? 12 }, (_, index) => `k${index}`)
     this.#checker = new StateChecker(log, settings.isLossless)
     this.#messages = new KeyedMessageChecker(log, settings.isLossless)
     log.record('runs', JSON.stringify(settings))
   }
 
   options(process: SimulatedProcess): TestNodeOptions {
-    const { handsOver, unloads, entriesMax = keys.length } = this.#settings
+    const { handsOver, unloads, entriesMax = this.#keys.length } = this.#settings
     const common = {
       load: (key: string) => this.#load(process, key),
       entriesMax,
@@ -74,7 +77,7 @@ export class StateWorkload implements Workload {
             await state.use(context, key, ({ value }) => this.#update(process, key, value))
           } catch (error) {
             // All entries of a tiny table can be in use, which has nothing to do with moving keys.
-            if (entriesMax >= keys.length || !isNodosumError(error, 'ERR_NODOSUM_OVERLOAD'))
+            if (entriesMax >= this.#keys.length || !isNodosumError(error, 'ERR_NODOSUM_OVERLOAD'))
               throw error
           }
           this.#messages.applied(id)
@@ -86,7 +89,7 @@ export class StateWorkload implements Workload {
   }
 
   step(process: SimulatedProcess, node: Node): void {
-    const key = process.random.pick(keys) as string
+    const key = process.random.pick(this.#keys) as string
     // A node that closes right after a send cannot reroute it.
     const isOneWay = process.phase === 'running' && process.random.integer(0, 2) === 0
     for (let left = process.random.integer(1, 2); left > 0; left -= 1)
@@ -94,7 +97,7 @@ export class StateWorkload implements Workload {
   }
 
   async audit(cluster: SimulatedCluster, running: readonly SimulatedProcess[]): Promise<void> {
-    const unserved = new Set(keys)
+    const unserved = new Set(this.#keys)
     const { node } = running[0] as SimulatedProcess
     await cluster.eventually('every key is served after the faults', () => {
       if (this.#pending > 0) return `${this.#pending} calls are pending`

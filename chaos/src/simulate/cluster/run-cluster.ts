@@ -10,6 +10,8 @@ export const nodesMax = 5
 export interface ClusterScenario {
   readonly name: string
   readonly summary: string
+  /** Replaces the number that the seed picks. */
+  readonly nodes?: number | undefined
   workload(cluster: SimulatedCluster): ClusterWorkload
 }
 
@@ -43,7 +45,10 @@ export async function runCluster(
 ): Promise<ClusterResult> {
   const startedMs = performance.now()
   const fullSeed = `${scenario.name} ${seed}`
-  const nodes = options.nodes ?? seededRandom(fullSeed).stream('nodes').integer(nodesMin, nodesMax)
+  const nodes =
+    options.nodes ??
+    scenario.nodes ??
+    seededRandom(fullSeed).stream('nodes').integer(nodesMin, nodesMax)
   const ids = Array.from({ length: nodes }, (_, index) => `n${index + 1}`)
   const cluster = new SimulatedCluster(fullSeed, ids)
   const { log } = cluster

@@ -24,8 +24,6 @@ export type GuestWork =
   | 'queue'
   /** Data has yet to reach another node. */
   | 'handover'
-  /** A new member is still taking its share of the data. */
-  | 'newcomer'
 
 /** The steps of a drain, in their order. */
 export type DrainStep =

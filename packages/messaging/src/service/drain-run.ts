@@ -42,12 +42,6 @@ export const drainDeadlineMsDefault = 30_000
 /** How long the program gets to react to a drain, before the guests log what delays it. */
 const slowMs = 1_000
 
-/**
- * How long after its start a drain waits for a new member of a large cluster. Both exchange keys with all members.
- * On a starved machine, calls for those keys time out if both do so at once (benchmark `shop-50`).
- */
-const newcomerMs = 5_000
-
 /** How long jobs that were sent just before the drain may still start on this node. */
 const lastStartsMs = 500
 
@@ -91,19 +85,11 @@ export class DrainRun {
    *
    * @param willClose whether the node closes after this drain
    * @param announced called once the peers have been told
-   * @param delayMaxMs how long the announcement may wait, if the process has less time than the deadline says
    */
-  async finishWork(
-    willClose: () => boolean,
-    announced?: () => void,
-    delayMaxMs: number = newcomerMs,
-  ): Promise<() => DrainReport> {
+  async finishWork(willClose: () => boolean, announced?: () => void): Promise<() => DrainReport> {
     const { environment, shutdown, guests, announce } = this.#parts
     const { scheduler, options } = environment
     const { deadlineMs, undone } = this.#terms
-    const delayMs = Math.min(newcomerMs, delayMaxMs, deadlineMs / 4)
-    if (guests.has('newcomer'))
-      await this.waitWhile(() => guests.has('newcomer'), deadlineMs - delayMs)
     const startsMs = Math.min(lastStartsMs, deadlineMs / 4)
     if (guests.has('queue'))
       await this.waitWhile(() => guests.has('queue'), this.leftMs() - startsMs)

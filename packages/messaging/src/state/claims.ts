@@ -6,6 +6,7 @@ import { rendezvousOwner } from '../routing/rendezvous.ts'
 import { ClaimProgress, PullPace } from './claim-progress.ts'
 import type { EntryTable } from './entry-table.ts'
 import type { Handover } from './handover.ts'
+import { HeldKeys } from './held-keys.ts'
 import {
   type Page,
   type Permission,
@@ -15,9 +16,8 @@ import {
   parsePermission,
   parseRequest,
 } from './messages.ts'
-import { Newcomers } from './newcomers.ts'
 import { PeerRecords } from './peer-records.ts'
-import type { Peer, Peers } from './peers.ts'
+import { isSameView, type Peer, type Peers } from './peers.ts'
 import type { StateHost } from './types.ts'
 
 /** One late answer makes a claim ask all peers again, so many peers get longer. */
@@ -32,8 +32,9 @@ const retryMinMs = 10
 const retryMaxMs = 500
 const quietMaxMs = 1_000
 const sampleSize = 3
-/** Among more owners than this, a first claim asks a peer with another member list again after these pauses. */
-const patientAbove = 8
+/** Up to this many owners, asking all costs little. */
+const smallClusterMax = 8
+/** Among more, a first claim asks a peer with another member list again after these pauses. */
 const gossipPausesMs = [100, 200, 400]
 /** A pull of this many pages is finished even if the members change. */
 const shortPullPages = 2
@@ -82,12 +83,11 @@ export class Claims {
   readonly #deps: ClaimsDependencies
   readonly #self: NodeId
   readonly #records: PeerRecords
-  readonly #newcomers: Newcomers
   /** The peers that `checkNewPeers` is waiting for. */
   readonly #checking = new Set<NodeId>()
-  /** No peer holds a key that this node owns among these nodes, except for those in `#busy`. */
-  #held: readonly NodeId[] | null = null
-  /** While `#held` is null only because of an accusation: the clear peers that speak for the others. */
+  /** Those in `#busy` are excepted. */
+  readonly #held: HeldKeys
+  /** While no key is held only because of an accusation or a pause: the clear peers that speak for the others. */
   #sample: readonly NodeId[] | null = null
   #busy = new Map<string, NodeId>()
   #claim: Claim | null = null
@@ -107,7 +107,7 @@ export class Claims {
     this.#deps = deps
     this.#self = deps.host.environment.self
     this.#records = new PeerRecords(deps.host.environment.scheduler)
-    this.#newcomers = new Newcomers(deps.host, deps.peers)
+    this.#held = new HeldKeys(deps.host, deps.peers)
   }
 
   /** Whether values may be in flight to or from this node. A leave would overtake them, and lose them. */
@@ -131,21 +131,14 @@ export class Claims {
     return this.#isInDoubt && this.#witnesses.size + this.#deps.peers.others().length > 0
   }
 
-  get hasNewcomer(): boolean {
-    return this.#newcomers.areClaiming(this.#held)
-  }
-
   /** Returns the candidates that use their keys already. */
   serving(candidates: readonly NodeId[]): readonly NodeId[] {
-    return this.#newcomers.serving(candidates, this.#held)
+    return this.#held.serving(candidates)
   }
 
   /** Whether this node may use a key that it owns among `candidates`. If not, a running claim takes it next. */
   holds(key: string, candidates: readonly NodeId[]): boolean {
-    const held = this.#held
-    const isHeld =
-      held === candidates || (held !== null && rendezvousOwner(key, held) === this.#self)
-    if (isHeld && !this.#busy.has(key)) return true
+    if (this.#held.has(key, candidates) && !this.#busy.has(key)) return true
     const claim = this.#claim
     if (!claim?.pulling || claim.isOutdated || this.#isInDoubt) return false
     if (rendezvousOwner(key, claim.view) !== this.#self || !claim.pulling.request(key)) return false
@@ -167,7 +160,7 @@ export class Claims {
 
   viewChanged(): void {
     const { peers } = this.#deps
-    if (this.#held !== null) this.#hold(this.#held)
+    this.#held.review()
     for (const [node, record] of this.#records.byNode) {
       record.isSelfClear &&= peers.candidates.includes(node)
       if (!peers.isKnown([node, record.boot])) this.#records.byNode.delete(node)
@@ -197,9 +190,12 @@ export class Claims {
   }
 
   /** Suspends all keys until the peers have confirmed that none claimed them without this node. */
-  suspend(): void {
-    this.#held = null
-    this.#sample = null
+  suspend(sample: readonly NodeId[] | null = null): void {
+    if (sample === null) this.#askAll()
+    else {
+      this.#sample = sample
+      this.#held.suspend()
+    }
     this.#deps.handover.reservations.clear()
     if (this.#claim !== null) this.#claim.isOutdated = true
     this.#deps.suspended()
@@ -210,30 +206,26 @@ export class Claims {
    * all members that are in contact, so a few speak for the rest, besides those with whom this node has lost contact.
    */
   accused(): void {
-    const { peers, host } = this.#deps
-    const wasSettled = this.#held !== null || this.#sample !== null
-    this.suspend()
-    if (!wasSettled) return
-    const clear = peers.others(peers.candidates).filter((peer) => this.#records.of(peer).isClear)
-    const members = host.membership.members()
-    this.#sample = [
-      ...host.environment.random.shuffle(clear.map(([node]) => node)).slice(0, sampleSize),
-      ...members.flatMap(({ nodeId, state }) => (state === 'alive' ? [] : nodeId)),
-    ]
+    // An accusation after a pause may well be true.
+    this.suspend(this.#isInDoubt ? null : this.#drawSample())
   }
 
   /** Like `suspend`, and no value moves until then. */
-  doubt(): void {
+  doubt(sample: readonly NodeId[] | null = null): void {
     if (!this.#hasPulled) return
-    this.suspend()
+    this.suspend(sample)
     this.#isInDoubt = true
     if (this.#claim?.pulling) this.#claim.isVoid = true
   }
 
-  /** Like `doubt`, after a pause. The entries survive if every peer of that time confirms them. */
+  /**
+   * Like `doubt`, after a pause. The entries survive if every peer of that time confirms them. In a large cluster, a few
+   * that have heard no accusation speak for the rest: a member fails only after gossip has had `pauseMs` to spread one.
+   */
   paused(witnesses: readonly Peer[]): void {
-    if (this.#hasPulled) for (const [, boot] of witnesses) this.#witnesses.add(boot)
-    this.doubt()
+    if (!this.#hasPulled) return
+    for (const [, boot] of witnesses) this.#witnesses.add(boot)
+    this.doubt(this.#deps.peers.holders.length > smallClusterMax ? this.#drawSample() : null)
   }
 
   /** Discards all entries, because other nodes may have used their keys. */
@@ -288,24 +280,40 @@ export class Claims {
     const { candidates } = peers
     if (this.#isClosed || !candidates.includes(this.#self)) return false
     if (host.environment.directory.isJoining && peers.holders.length < 2) return false
+    const { view } = this.#held
     return (
-      this.#held === null ||
+      view === null ||
       this.#busy.size > 0 ||
-      (this.#held !== candidates && this.#held.some((node) => !candidates.includes(node)))
+      (view !== candidates && view.some((node) => !candidates.includes(node)))
     )
   }
 
-  /** Keeps the directory's own list where it can, so that a comparison of identities settles most questions. */
-  #hold(view: readonly NodeId[]): void {
-    const { candidates } = this.#deps.peers
-    this.#held = isSameView(view, candidates) ? candidates : view
+  /** Makes the next claim spare no peer. */
+  #askAll(): void {
+    this.#held.clear()
+    this.#sample = null
+  }
+
+  /** Returns null if this node has to ask all peers anyway. */
+  #drawSample(): NodeId[] | null {
+    if (this.#held.view === null && this.#sample === null) return null
+    const { peers, host } = this.#deps
+    const clear = peers.others(peers.candidates).filter((peer) => this.#records.of(peer).isClear)
+    const members = host.membership.members()
+    return [
+      ...host.environment.random.shuffle(clear.map(([node]) => node)).slice(0, sampleSize),
+      ...members.flatMap(({ nodeId, state }) => (state === 'alive' ? [] : nodeId)),
+    ]
   }
 
   /** Two nodes that are in each other's view never own the same key, so the claims of such a peer need no turn either. */
   #maySpare(peer: Peer): boolean {
     const [node] = peer
-    if (this.#records.find(peer)?.isClear !== true) return false
-    if (this.#held === null && (this.#sample?.includes(node) ?? true)) return false
+    const record = this.#records.find(peer)
+    // A newcomer has no keys, and takes only its own. If all asked it after a drain, it would fall further behind.
+    const isNew = this.#held.isNewcomer(node) && !record?.seen && !record?.hasOmittedSelf
+    if (!isNew && record?.isClear !== true) return false
+    if (this.#held.view === null && (this.#sample?.includes(node) ?? true)) return false
     return this.#deps.peers.candidates.includes(node)
   }
 
@@ -389,7 +397,7 @@ export class Claims {
     for (const pull of pulls) if (pull.status === 'rejected') throw pull.reason
     this.#deps.checkAbsence()
     if (claim.isOutdated) return
-    this.#hold(claim.view)
+    this.#held.claimed(claim.view, this.#busy.size === 0)
     this.#sample = null
     this.#busy = progress.busy
     this.#records.complete(claim)
@@ -397,8 +405,10 @@ export class Claims {
   }
 
   /** A peer that has gone since the pause may have used any key first. */
-  #checkWitnesses(answered: ReadonlySet<string>): void {
-    if ([...this.#witnesses].some((boot) => !answered.has(boot)))
+  #checkWitnesses(granted: ReadonlySet<string>): void {
+    // The claim has spared the present peers that it has not asked.
+    const present = new Set(this.#deps.peers.others().map(([, boot]) => boot))
+    if (!this.#witnesses.isSubsetOf(present.union(granted)))
       this.#deps.table.invalidateWhere(() => true)
     this.#witnesses.clear()
   }
@@ -432,7 +442,7 @@ export class Claims {
     const [node, boot] = peer
     // Gossip reaches some peer late in most starts, and starting over would ask all the others again.
     const pausesMs =
-      this.#hasPulled || peers.holders.length <= patientAbove ? [] : [...gossipPausesMs]
+      this.#hasPulled || peers.holders.length <= smallClusterMax ? [] : [...gossipPausesMs]
     while (this.#claim === claim) {
       const request = { ...this.#prepareOf(claim, peer), view: peers.candidates }
       const reply = parsePermission(await peers.request(peer, request, this.#prepareTimeoutMs))
@@ -440,7 +450,8 @@ export class Claims {
       if (reply.answer === 'granted' && reply.boot === boot) {
         if (reply.isShared) claim.alongside.add(node)
         if (reply.isClear) claim.confirmed.add(node)
-        else if (this.#sample?.includes(node)) this.#sample = null
+        else if (this.#sample?.includes(node)) this.#askAll()
+        if (this.#isInDoubt && !reply.isTrusted) this.#askAll()
         this.#account(peer, reply.completed)
         // Two nodes that join at once learn of each other here.
         if ((reply.peers as readonly Peer[]).every((other) => this.#knowsOf(other))) return
@@ -473,7 +484,11 @@ export class Claims {
       takesPieces: true,
       ...(handover.isEmpty && { isClear: true }),
     }
-    if (pull.isClear && claim.view.includes(peer[0])) this.#records.of(peer).isSelfClear = true
+    if (pull.isClear && claim.view.includes(peer[0])) {
+      this.#records.of(peer).isSelfClear = true
+      // The peer may now take its keys without a pull.
+      this.#held.yieldTo(peer[0])
+    }
     const pace = new PullPace(host.environment.scheduler)
     let stored = 0
     for (let pages = 0; !claim.isVoid; pages++) {
@@ -510,10 +525,14 @@ export class Claims {
       peers: answer === 'granted' ? peers.others() : [],
       ...(answer === 'granted' &&
         this.#records.find([from, boot])?.isSelfClear && { isClear: true }),
+      // A node that has been away itself may have missed an accusation.
+      ...(!this.#isInDoubt && peers.isAlive(from) && { isTrusted: true }),
     })
     if (!this.#isHolder([from, boot]) || !peers.candidates.includes(from)) return reply('unknown')
     this.#clock = Math.max(this.#clock, stamp)
     this.#account([from, boot], completed)
+    if (stamp > 0 && !view?.includes(this.#self))
+      this.#records.of([from, boot]).hasOmittedSelf = true
     const own = this.#claim
     const goesFirst =
       own !== null &&
@@ -533,12 +552,9 @@ export class Claims {
     if (!this.#isHolder([from, boot]) || (own?.pulling && this.#rivals(from, view)))
       throw refusedPull(from)
     // Every key of the peer ranks it above this node, provided that its view includes this node.
-    if (!view.includes(this.#self)) {
-      this.#held = null
-      this.#sample = null
-    } else if (this.#held?.includes(from) === false) this.#hold([...this.#held, from])
+    if (view.includes(this.#self)) this.#held.yieldTo(from)
+    else this.#askAll()
     const record = this.#records.of([from, boot])
-    if (record.seen === 0 && record.pull === null) this.#newcomers.pulled(from, record.sinceMs)
     record.isClear = view.includes(this.#self) && (record.isClear || pull.isClear === true)
     if (record.pull?.stamp !== stamp) this.#deps.checkPeerView(view)
     const cursor = record.pull?.stamp === stamp ? record.pull.cursor : this.#deps.handover.cursor()
@@ -577,12 +593,6 @@ export class Claims {
     record.seen = completed
     this.reset()
   }
-}
-
-function isSameView(one: readonly string[], other: readonly string[]): boolean {
-  if (one.length !== other.length) return false
-  // The directory sorts its lists.
-  return one.every((node, at) => node === other[at] || other.includes(node))
 }
 
 /** Views differ for a moment in any deploy, so this is not logged as a handler's failure. */

@@ -22,6 +22,8 @@ export interface Permission {
   readonly isShared?: boolean
   /** The sender has said that it is clear, and has had the receiver in its view ever since. No pull is needed. */
   readonly isClear?: boolean
+  /** The sender has heard no accusation that the receiver has yet to refute. */
+  readonly isTrusted?: boolean
 }
 
 /** Takes the next page of the keys that the sender owns among `view`. */
@@ -180,6 +182,7 @@ export function parsePermission(payload: unknown): Permission {
     completed: isCount,
     peers,
     isShared: optional(isFlag),
+    isTrusted: optional(isFlag),
     isClear: optional(isFlag),
   })
 }

@@ -261,10 +261,6 @@ export class NodeState implements OpenState {
     )
   }
 
-  get hasNewcomer(): boolean {
-    return this.#claims.hasNewcomer
-  }
-
   memberChanged(member: StateMember): void {
     this.#staleness.checkAbsence()
     this.#staleness.memberChanged(member)

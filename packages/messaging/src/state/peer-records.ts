@@ -16,6 +16,8 @@ export interface PeerRecord {
   isClear: boolean
   /** Whether this node is clear for the peer: it has said so, and has had the peer in its view ever since. */
   isSelfClear: boolean
+  /** Whether the peer has asked for its turn with a view that lacks this node, and so may take any of its keys. */
+  hasOmittedSelf: boolean
   /** What the peer is told instead of `#completed`, because the claims since then have spared it. */
   completed: number | null
   pull: {
@@ -47,7 +49,7 @@ export class PeerRecords {
   of(peer: Peer): PeerRecord {
     const record = this.find(peer) ?? {
       ...{ boot: peer[1], sinceMs: this.#clock.nowMs(), seen: 0, completed: null, pull: null },
-      ...{ hasMet: false, isClear: false, isSelfClear: false },
+      ...{ hasMet: false, isClear: false, isSelfClear: false, hasOmittedSelf: false },
     }
     this.byNode.set(peer[0], record)
     return record

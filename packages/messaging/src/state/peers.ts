@@ -49,6 +49,12 @@ export class Peers {
     return this.#host.environment.directory.bootId?.(node) === boot
   }
 
+  isAlive(node: NodeId): boolean {
+    return this.#host.membership
+      .members()
+      .some((one) => one.nodeId === node && one.state === 'alive')
+  }
+
   /** Whether the member has failed, left or been excluded. */
   isAbsent(node: NodeId): boolean {
     const { directory } = this.#host.environment
@@ -75,4 +81,10 @@ export class Peers {
       if (!this.isKnown(peer) || this.isAbsent(peer[0])) abort.abort()
     }
   }
+}
+
+export function isSameView(one: readonly string[], other: readonly string[]): boolean {
+  if (one.length !== other.length) return false
+  // The directory sorts its lists.
+  return one.every((node, at) => node === other[at] || other.includes(node))
 }

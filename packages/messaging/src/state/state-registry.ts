@@ -66,7 +66,6 @@ export class StateRegistry implements Guest {
   }
 
   has(work: GuestWork): boolean {
-    if (work === 'newcomer') return this.#states.values().some((state) => state.hasNewcomer)
     return work === 'handover' && this.#states.values().some((state) => state.isBusy)
   }
 

@@ -174,8 +174,6 @@ export interface OpenState extends KeyGate {
   readonly local: LocalState<unknown>
   /** Whether leaving now would abandon a running callback, or entries that a peer can take. */
   readonly isBusy: boolean
-  /** Whether a new member of a large cluster is still claiming its keys. */
-  readonly hasNewcomer: boolean
   memberChanged(member: StateMember): void
   /** Call when the owners may have changed in another way. */
   review(): void

@@ -80,7 +80,6 @@ export async function drain(
       relays?.topology.drain()
       relayDeadlineMs = scheduler.nowMs() + relayHandoffMs
     },
-    noticeMaxMs,
   )
   await run.waitWhile(
     () => relays !== null && relays.topology.forwarding > 0 && scheduler.nowMs() < relayDeadlineMs,
