@@ -4,7 +4,7 @@ import type { NodeId } from '../../packages/kernel/src/index.ts'
 import { rendezvousOwner } from '../../packages/messaging/src/routing/rendezvous.ts'
 import { Claims } from '../../packages/messaging/src/state/claims.ts'
 import { Peers } from '../../packages/messaging/src/state/peers.ts'
-import { keys, startCounters } from './counters.ts'
+import { keys, sleep, startCounters } from './counters.ts'
 
 // Enough for the rules of a large cluster.
 const nodes = Array.from({ length: 12 }, (_, n) => `n${n}`)
@@ -61,6 +61,36 @@ it('serves the keys of a new member from their earlier owners, for as long as it
   await cluster.advance(5_000)
   await cluster.run(Promise.all(moving.map((key) => add('n0', key))))
   expect(cluster.node('n1').metrics().state.counters?.uses).toBe(moving.length)
+  expect(violations).toEqual([])
+})
+
+it('lets a new member ask only the late peer again', async () => {
+  const { cluster, violations, addToEach } = await startCounters({ nodes, source: 'handover' })
+  await addToEach('n0')
+  await cluster.run(cluster.node('n1').drain())
+  await cluster.run(cluster.node('n1').close())
+  await cluster.advance(2_000)
+  const prepares: string[] = []
+  let lateMs = 10_000
+  const { request } = Peers.prototype
+  onTestFinished(() => void vi.restoreAllMocks())
+  vi.spyOn(Peers.prototype, 'request').mockImplementation(async function (this: Peers, ...call) {
+    const [[id], message, timeoutMs] = call
+    if (message.type === 'prepare' && message.view !== undefined) prepares.push(id)
+    if (id !== 'n2' || lateMs <= 0) return await request.apply(this, call)
+    lateMs -= timeoutMs
+    await sleep(cluster, timeoutMs)
+    throw new Error('no reply')
+  })
+  await cluster.restart('n1')
+  await cluster.advance(2_500)
+  prepares.length = 0
+  await cluster.advance(15_000)
+
+  const repeated = prepares.filter((id, at) => prepares.indexOf(id) < at)
+  expect(new Set(repeated)).toEqual(new Set(['n2']))
+  expect(await addToEach('n0')).toEqual(new Set([2]))
+  expect(cluster.node('n1').metrics().state.counters?.uses).toBeGreaterThan(0)
   expect(violations).toEqual([])
 })
 

@@ -20,7 +20,7 @@ import { PeerRecords } from './peer-records.ts'
 import { isSameView, type Peer, type Peers } from './peers.ts'
 import type { StateHost } from './types.ts'
 
-/** One late answer makes a claim ask all peers again, so many peers get longer. */
+/** One late answer can make a claim ask all peers again, so many peers get longer. */
 const prepareTimeout = { minMs: 3_000, perPeerMs: 150, maxMs: 10_000 }
 /** For members that have not announced the state, and most likely do not have it. */
 const probeTimeoutMs = 1_000
@@ -55,6 +55,8 @@ interface Claim {
   isVoid: boolean
   /** Set when the peers must be asked again before any key is used. */
   isOutdated: boolean
+  /** Set when the claim of a peer has had to wait for this one. */
+  isBlocking: boolean
   readonly ended: Promise<void>
 }
 
@@ -206,6 +208,7 @@ export class Claims {
    * all members that are in contact, so a few speak for the rest, besides those with whom this node has lost contact.
    */
   accused(): void {
+    if (!this.#hasPulled) return
     // An accusation after a pause may well be true.
     this.suspend(this.#isInDoubt ? null : this.#drawSample())
   }
@@ -344,6 +347,7 @@ export class Claims {
       pulling: null,
       isVoid: false,
       isOutdated: false,
+      isBlocking: false,
       ended,
     }
     this.#claim = claim
@@ -351,7 +355,7 @@ export class Claims {
       await this.#acquire(claim)
     } catch (error) {
       // Starting over with a later stamp lets the claims of other nodes go ahead.
-      this.#obstacle = `cannot claim keys: ${(error as Error).message}`
+      this.#obstacle = obstacleOf(error)
     }
     this.#claim = null
     // In a mass start, every node would otherwise ask every other again for each member that appears.
@@ -445,8 +449,8 @@ export class Claims {
       this.#hasPulled || peers.holders.length <= smallClusterMax ? [] : [...gossipPausesMs]
     while (this.#claim === claim) {
       const request = { ...this.#prepareOf(claim, peer), view: peers.candidates }
-      const reply = parsePermission(await peers.request(peer, request, this.#prepareTimeoutMs))
-      if (reply.answer === 'wait') continue
+      const reply = await this.#ask(claim, peer, request)
+      if (reply === null || reply.answer === 'wait') continue
       if (reply.answer === 'granted' && reply.boot === boot) {
         if (reply.isShared) claim.alongside.add(node)
         if (reply.isClear) claim.confirmed.add(node)
@@ -459,6 +463,22 @@ export class Claims {
       const pauseMs = pausesMs.shift()
       if (pauseMs === undefined || this.#isClosed) throw viewsDiffer(node)
       await sleep(host.environment.scheduler, pauseMs)
+    }
+  }
+
+  /** Returns null if the peer is only late. Asking all again instead would keep a starved node from ever finishing. */
+  async #ask(claim: Claim, peer: Peer, request: Prepare): Promise<Permission | null> {
+    const { peers, host } = this.#deps
+    const [startMs, timeoutMs] = [host.environment.scheduler.nowMs(), this.#prepareTimeoutMs]
+    try {
+      return parsePermission(await peers.request(peer, request, timeoutMs))
+    } catch (error) {
+      const isLate = host.environment.scheduler.nowMs() - startMs >= timeoutMs / 2
+      const mayGoOn = !claim.isBlocking && !claim.isOutdated && this.#isNeeded()
+      const isPresent = peers.isKnown(peer) && !peers.isAbsent(peer[0])
+      if (!isLate || !mayGoOn || !isPresent || peers.holders.length <= smallClusterMax) throw error
+      this.#obstacle = obstacleOf(error)
+      return null
     }
   }
 
@@ -542,6 +562,7 @@ export class Claims {
       own.alongside.add(from)
       return { ...reply('granted'), isShared: true }
     }
+    own.isBlocking = true
     await within(host.environment.scheduler, deferMs, own.ended)
     return reply(this.#claim === own ? 'wait' : 'granted')
   }
@@ -593,6 +614,10 @@ export class Claims {
     record.seen = completed
     this.reset()
   }
+}
+
+function obstacleOf(error: unknown): string {
+  return `cannot claim keys: ${(error as Error).message}`
 }
 
 /** Views differ for a moment in any deploy, so this is not logged as a handler's failure. */
