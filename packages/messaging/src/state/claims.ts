@@ -1,64 +1,30 @@
-import { type NodeId, NodosumError, type TimerHandle } from '@nodosum/kernel'
-import { sleep, within } from '@nodosum/kernel/internal'
+import type { NodeId, TimerHandle } from '@nodosum/kernel'
+import { within } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node/internal'
 import { handlerFailure, ReadyFailure } from '../base/failure.ts'
 import { rendezvousOwner } from '../routing/rendezvous.ts'
-import { ClaimProgress, PullPace } from './claim-progress.ts'
+import { ClaimProgress } from './claim-progress.ts'
+import {
+  type Claim,
+  ClaimRequests,
+  pullTimeoutMs,
+  smallClusterMax,
+  viewsDiffer,
+} from './claim-requests.ts'
 import type { EntryTable } from './entry-table.ts'
 import type { Handover } from './handover.ts'
 import { HeldKeys } from './held-keys.ts'
-import {
-  type Page,
-  type Permission,
-  type Prepare,
-  type Pull,
-  parsePage,
-  parsePermission,
-  parseRequest,
-} from './messages.ts'
+import { type Page, type Permission, type Prepare, type Pull, parseRequest } from './messages.ts'
 import { PeerRecords } from './peer-records.ts'
-import { isSameView, type Peer, type Peers } from './peers.ts'
+import type { Peer, Peers } from './peers.ts'
 import type { StateHost } from './types.ts'
 
-/** One late answer can make a claim ask all peers again, so many peers get longer. */
-const prepareTimeout = { minMs: 3_000, perPeerMs: 150, maxMs: 10_000 }
-/** For members that have not announced the state, and most likely do not have it. */
-const probeTimeoutMs = 1_000
-/** Long, because the values in a reply that comes too late are lost. */
-const pullTimeoutMs = 30_000
 /** How long a deferred `prepare` is held before it is answered with `wait`. */
 const deferMs = 500
 const retryMinMs = 10
 const retryMaxMs = 500
 const quietMaxMs = 1_000
 const sampleSize = 3
-/** Up to this many owners, asking all costs little. */
-const smallClusterMax = 8
-/** Among more, a first claim asks a peer with another member list again after these pauses. */
-const gossipPausesMs = [100, 200, 400]
-/** A pull of this many pages is finished even if the members change. */
-const shortPullPages = 2
-
-interface Claim {
-  readonly stamp: number
-  /** The owners among which it takes this node's keys. Set when it starts to pull. */
-  view: readonly NodeId[]
-  /** The peers that have confirmed with their grant that they are clear. */
-  readonly confirmed: Set<NodeId>
-  /** The peers that it does not pull from, because they are clear. Set when it starts to pull. */
-  spared: readonly NodeId[]
-  /** The peers whose claims run alongside. They must still be in its view when it starts to pull. */
-  readonly alongside: Set<NodeId>
-  /** Null until every peer has granted the claim. */
-  pulling: ClaimProgress | null
-  /** Set when the claim's values cannot be trusted. */
-  isVoid: boolean
-  /** Set when the peers must be asked again before any key is used. */
-  isOutdated: boolean
-  /** Set when the claim of a peer has had to wait for this one. */
-  isBlocking: boolean
-  readonly ended: Promise<void>
-}
 
 interface ClaimsDependencies {
   readonly host: StateHost
@@ -85,6 +51,7 @@ export class Claims {
   readonly #deps: ClaimsDependencies
   readonly #self: NodeId
   readonly #records: PeerRecords
+  readonly #requests: ClaimRequests
   /** The peers that `checkNewPeers` is waiting for. */
   readonly #checking = new Set<NodeId>()
   /** Those in `#busy` are excepted. */
@@ -110,6 +77,16 @@ export class Claims {
     this.#self = deps.host.environment.self
     this.#records = new PeerRecords(deps.host.environment.scheduler)
     this.#held = new HeldKeys(deps.host, deps.peers)
+    this.#requests = new ClaimRequests({
+      ...{ host: deps.host, peers: deps.peers, handover: deps.handover },
+      ...{ records: this.#records, held: this.#held },
+      isRunning: (claim) => this.#claim === claim,
+      isNeeded: () => this.#isNeeded(),
+      isClosed: () => this.#isClosed,
+      granted: (peer, reply) => this.#granted(peer, reply),
+      hindered: (error) => this.#hindered(error),
+      progressed: () => deps.claimed(),
+    })
   }
 
   /** Whether values may be in flight to or from this node. A leave would overtake them, and lose them. */
@@ -261,13 +238,9 @@ export class Claims {
 
   async #check(peer: Peer): Promise<void> {
     const { peers } = this.#deps
-    // A stamp of 0 precedes every claim, so the peer does not defer its answer for its turn.
-    const query = this.#prepareOf({ stamp: 0 }, peer)
     this.#checking.add(peer[0])
     try {
-      const { answer, boot, completed } = parsePermission(
-        await peers.request(peer, query, this.#prepareTimeoutMs),
-      )
+      const { answer, boot, completed } = await this.#requests.check(peer)
       if (boot === peer[1] && peers.isKnown(peer))
         this.#account(peer, completed, answer !== 'unknown')
     } catch {
@@ -340,6 +313,7 @@ export class Claims {
     this.#clock += 1
     const claim: Claim = {
       stamp: this.#clock,
+      isFirst: !this.#hasPulled,
       view: [],
       confirmed: new Set(),
       spared: [],
@@ -355,7 +329,7 @@ export class Claims {
       await this.#acquire(claim)
     } catch (error) {
       // Starting over with a later stamp lets the claims of other nodes go ahead.
-      this.#obstacle = obstacleOf(error)
+      this.#hindered(error)
     }
     this.#claim = null
     // In a mass start, every node would otherwise ask every other again for each member that appears.
@@ -370,11 +344,11 @@ export class Claims {
 
   async #acquire(claim: Claim): Promise<void> {
     const { peers } = this.#deps
-    if (!this.#hasPulled) await this.#probe(claim)
+    if (claim.isFirst) await this.#requests.probe(claim)
     const granted = new Set<string>()
     // Members may appear meanwhile. Nothing is awaited between the last check and `pulling`.
     for (let rest = this.#peersToAsk(); rest.length > 0;) {
-      await Promise.all(rest.map((peer) => this.#prepare(claim, peer)))
+      await Promise.all(rest.map((peer) => this.#requests.prepare(claim, peer)))
       for (const [, boot] of rest) granted.add(boot)
       rest = this.#peersToAsk().filter(([, boot]) => !granted.has(boot))
     }
@@ -396,8 +370,11 @@ export class Claims {
     for (const [node, record] of this.#records.byNode)
       record.isSelfClear &&= claim.view.includes(node)
     this.#hasPulled = true
+    const bytesMax = this.#isInDoubt ? 0 : this.#deps.handover.bytesMax
     // Wait for all, because no page may be in flight when the next claim starts.
-    const pulls = await Promise.allSettled(asked.map((peer) => this.#pull(claim, peer, progress)))
+    const pulls = await Promise.allSettled(
+      asked.map((peer) => this.#requests.pull(claim, peer, progress, bytesMax)),
+    )
     for (const pull of pulls) if (pull.status === 'rejected') throw pull.reason
     this.#deps.checkAbsence()
     if (claim.isOutdated) return
@@ -417,123 +394,14 @@ export class Claims {
     this.#witnesses.clear()
   }
 
-  /** Finds members whose state is so new that gossip has not announced it here yet. */
-  async #probe(claim: Claim): Promise<void> {
-    const { peers, host } = this.#deps
-    const members = host.membership.members().map(({ nodeId }) => nodeId)
-    const silent = members.filter((node) => !peers.isAbsent(node) && !peers.holders.includes(node))
-    await Promise.all(
-      peers.others(silent).map(async (peer) => {
-        const reply = await peers
-          .request(peer, this.#prepareOf(claim, peer), probeTimeoutMs)
-          .catch(() => null)
-        if (reply !== null && !peers.holders.includes(peer[0])) throw viewsDiffer(peer[0])
-      }),
-    )
+  #granted(peer: Peer, { isClear, isTrusted, completed }: Permission): void {
+    const hasDropped = !isClear && this.#sample?.includes(peer[0])
+    if (hasDropped || (this.#isInDoubt && !isTrusted)) this.#askAll()
+    this.#account(peer, completed)
   }
 
-  #prepareOf({ stamp }: Pick<Claim, 'stamp'>, peer: Peer): Prepare {
-    return {
-      type: 'prepare',
-      boot: this.#deps.host.environment.bootId,
-      stamp,
-      completed: this.#records.completedFor(peer),
-    }
-  }
-
-  async #prepare(claim: Claim, peer: Peer): Promise<void> {
-    const { peers, host } = this.#deps
-    const [node, boot] = peer
-    // Gossip reaches some peer late in most starts, and starting over would ask all the others again.
-    const pausesMs =
-      this.#hasPulled || peers.holders.length <= smallClusterMax ? [] : [...gossipPausesMs]
-    while (this.#claim === claim) {
-      const request = { ...this.#prepareOf(claim, peer), view: peers.candidates }
-      const reply = await this.#ask(claim, peer, request)
-      if (reply === null || reply.answer === 'wait') continue
-      if (reply.answer === 'granted' && reply.boot === boot) {
-        if (reply.isShared) claim.alongside.add(node)
-        if (reply.isClear) claim.confirmed.add(node)
-        else if (this.#sample?.includes(node)) this.#askAll()
-        if (this.#isInDoubt && !reply.isTrusted) this.#askAll()
-        this.#account(peer, reply.completed)
-        // Two nodes that join at once learn of each other here.
-        if ((reply.peers as readonly Peer[]).every((other) => this.#knowsOf(other))) return
-      }
-      const pauseMs = pausesMs.shift()
-      if (pauseMs === undefined || this.#isClosed) throw viewsDiffer(node)
-      await sleep(host.environment.scheduler, pauseMs)
-    }
-  }
-
-  /** Returns null if the peer is only late. Asking all again instead would keep a starved node from ever finishing. */
-  async #ask(claim: Claim, peer: Peer, request: Prepare): Promise<Permission | null> {
-    const { peers, host } = this.#deps
-    const [startMs, timeoutMs] = [host.environment.scheduler.nowMs(), this.#prepareTimeoutMs]
-    try {
-      return parsePermission(await peers.request(peer, request, timeoutMs))
-    } catch (error) {
-      const isLate = host.environment.scheduler.nowMs() - startMs >= timeoutMs / 2
-      const mayGoOn = !claim.isBlocking && !claim.isOutdated && this.#isNeeded()
-      const isPresent = peers.isKnown(peer) && !peers.isAbsent(peer[0])
-      if (!isLate || !mayGoOn || !isPresent || peers.holders.length <= smallClusterMax) throw error
-      this.#obstacle = obstacleOf(error)
-      return null
-    }
-  }
-
-  get #prepareTimeoutMs(): number {
-    const { minMs, perPeerMs, maxMs } = prepareTimeout
-    return Math.min(Math.max(minMs, perPeerMs * this.#deps.peers.holders.length), maxMs)
-  }
-
-  #knowsOf(peer: Peer): boolean {
-    const { peers } = this.#deps
-    return peers.isKnown(peer) && (peers.holders.includes(peer[0]) || peers.isAbsent(peer[0]))
-  }
-
-  async #pull(claim: Claim, peer: Peer, progress: ClaimProgress): Promise<void> {
-    const { peers, handover, host } = this.#deps
-    const bytesMax = this.#isInDoubt ? 0 : handover.bytesMax
-    const pull: Omit<Pull, 'stored'> = {
-      type: 'pull',
-      boot: host.environment.bootId,
-      stamp: claim.stamp,
-      view: claim.view,
-      bytesMax,
-      takesPieces: true,
-      ...(handover.isEmpty && { isClear: true }),
-    }
-    if (pull.isClear && claim.view.includes(peer[0])) {
-      this.#records.of(peer).isSelfClear = true
-      // The peer may now take its keys without a pull.
-      this.#held.yieldTo(peer[0])
-    }
-    const pace = new PullPace(host.environment.scheduler)
-    let stored = 0
-    for (let pages = 0; !claim.isVoid; pages++) {
-      // The claims for a new view would otherwise wait for the rest of this one, and their calls too.
-      const isAbandoned = pages >= shortPullPages && !isSameView(claim.view, peers.candidates)
-      if (isAbandoned) claim.isOutdated = true
-      // A node without the right is pulled from, so that it keeps no stale entry, but it is told no key.
-      const wanted = peers.denial(peer[0]) === null ? progress.wantedFrom(peer[0]) : undefined
-      const request = {
-        ...pull,
-        stored,
-        keysMax: pace.nextPageKeys(wanted),
-        ...(wanted && { wanted }),
-        ...(isAbandoned && { isAbandoned }),
-      }
-      const page = parsePage(await peers.request(peer, request, pullTimeoutMs))
-      stored = await handover.take(peer[0], page, () => !claim.isVoid)
-      progress.received(peer[0], wanted ?? [], page)
-      if (peers.isKnown(peer) && !peers.isAbsent(peer[0]))
-        this.#records.of(peer).isClear = page.isLast && page.isClear === true
-      if (page.isLast) return
-      this.#deps.claimed()
-      const pauseMs = pages < shortPullPages ? 0 : pace.pauseMs(progress.wantedFrom(peer[0]))
-      if (pauseMs > 0) await sleep(host.environment.scheduler, pauseMs)
-    }
+  #hindered(error: unknown): void {
+    this.#obstacle = `cannot claim keys: ${(error as Error).message}`
   }
 
   async #onPrepare({ boot, stamp, completed, view }: Prepare, from: NodeId): Promise<Permission> {
@@ -616,16 +484,8 @@ export class Claims {
   }
 }
 
-function obstacleOf(error: unknown): string {
-  return `cannot claim keys: ${(error as Error).message}`
-}
-
 /** Views differ for a moment in any deploy, so this is not logged as a handler's failure. */
 function refusedPull(node: NodeId): Error {
   const error = viewsDiffer(node)
   return Object.assign(new ReadyFailure(handlerFailure(error)), { code: error.code })
-}
-
-function viewsDiffer(node: NodeId): NodosumError {
-  return new NodosumError('ERR_NODOSUM_STATE_UNAVAILABLE', `${node} has a different member list`)
 }
