@@ -183,3 +183,26 @@ it.each(
     expect(violations).toEqual([])
   },
 )
+
+it.each([3, 12].flatMap((size) => seeds.map((seed) => [size, seed])))(
+  'keeps what a failed owner confirms after it has resumed (%i nodes, seed %i)',
+  async (size, seed) => {
+    const { cluster, add, addToEach, keysOf } = await startCounters({
+      ...{ nodes: nodes.slice(0, size), seed, source: 'handover' },
+      network: { delayMs: 2 },
+    })
+    await addToEach('n0')
+    const key = keysOf('n1')[0] as string
+    cluster.pause('n1')
+    const hasFailed = ({ state }: { state: string }) => state === 'failed'
+    while (!cluster.node('n0').members().some(hasFailed)) await cluster.advance(500)
+    await cluster.advance(2_000)
+    cluster.resume('n1')
+    const counts: number[] = []
+    for (let call = 0; call < 50; call++) {
+      counts.push(await cluster.run(add('n1', key)))
+      await cluster.advance(100)
+    }
+    expect(counts).toEqual(counts.map((_, at) => at + 1))
+  },
+)

@@ -276,7 +276,7 @@ export interface Membership extends MemberSource {
   heldBackError(node: NodeId): NodosumError | null
   setApplications(applications: readonly string[]): void
   drain(): void
-  onAway(listener: () => void): unknown
+  onAway(listener: (durationMs: number) => void): unknown
   readonly counters: { readonly refutations: number }
   /** The shortest pause after which other members may have declared this node failed. */
   readonly pauseMs: number

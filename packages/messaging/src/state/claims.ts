@@ -66,6 +66,7 @@ export class Claims {
   #isInDoubt = false
   /** The boot ids of the peers that have yet to tell what they did while this node was paused. */
   readonly #witnesses = new Set<string>()
+  #lastReset = { atMs: Number.NEGATIVE_INFINITY, refutations: 0 }
   #retry: TimerHandle | null = null
   #retryMs = retryMinMs
   #quietUntilMs = 0
@@ -210,8 +211,22 @@ export class Claims {
 
   /** Discards all entries, because other nodes may have used their keys. */
   reset(): void {
+    const { environment, membership } = this.#deps.host
+    this.#lastReset = {
+      atMs: environment.scheduler.nowMs(),
+      refutations: membership.counters.refutations,
+    }
     this.#deps.table.invalidateWhere(() => true)
     this.doubt()
+  }
+
+  /** Membership reports an absence a second after its end. Calls may have changed entries since a reset for the same absence. */
+  wasAway(durationMs: number): void {
+    const { environment, membership } = this.#deps.host
+    const { atMs, refutations } = this.#lastReset
+    const isRecent = environment.scheduler.nowMs() - atMs <= durationMs
+    if (isRecent && refutations === membership.counters.refutations) this.doubt()
+    else this.reset()
   }
 
   close(): void {

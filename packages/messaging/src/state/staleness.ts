@@ -40,7 +40,7 @@ export class Staleness {
       if (state === 'failed') this.#failed.set(nodeId, bootId)
       if (state === 'draining') this.#draining.set(nodeId, bootId)
     }
-    membership.onAway(() => deps.claims.reset())
+    membership.onAway((durationMs) => deps.claims.wasAway(durationMs))
   }
 
   /** Detects a possible absence at once, because calls arrive before membership reports it. */

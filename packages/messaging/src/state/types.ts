@@ -150,7 +150,7 @@ export interface StateHost {
   readonly membership: {
     members(): readonly StateMember[]
     readonly counters: { readonly refutations: number }
-    onAway(listener: () => void): unknown
+    onAway(listener: (durationMs: number) => void): unknown
   }
   /** The shortest pause after which other members may have declared this node failed. */
   readonly pauseMs: number
