@@ -352,6 +352,7 @@ describe('the claim of a peer', () => {
       completed: 1,
       peers: [['a', 'a1']],
       isClear: true,
+      isTrusted: true,
     })
     await node.change('a', 'draining')
     expect(node.sent[0]).toEqual({
@@ -542,6 +543,21 @@ describe('a node that may have been away', () => {
     node.checkAbsence.mockImplementationOnce(() => node.claims.doubt())
     expect(await node.pullFrom('a')).toMatchObject({ values: [] })
     expect([node.holds(), node.has(ownKey), node.has(keyOfA)]).toEqual([false, true, false])
+  })
+
+  it.each([
+    ['keeps', 'was reset for that absence', { resetAgoMs: 500, refutations: 0 }],
+    ['discards', 'was reset before that absence', { resetAgoMs: 5_000, refutations: 0 }],
+    ['discards', 'was accused after its reset', { resetAgoMs: 500, refutations: 1 }],
+    ['discards', 'was not reset', { resetAgoMs: null, refutations: 0 }],
+  ])('%s its entries at the report of an absence if it %s', async (verb, _, history) => {
+    const node = await owner('a', 'b')
+    if (history.resetAgoMs !== null) node.claims.reset()
+    await node.pass(history.resetAgoMs ?? 0)
+    node.store(ownKey)
+    node.counters.refutations += history.refutations
+    node.claims.wasAway(4_000)
+    expect([node.holds(), node.has(ownKey)]).toEqual([false, verb === 'keeps'])
   })
 
   it('asks for no values until it has completed a claim', async () => {

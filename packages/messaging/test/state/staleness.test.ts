@@ -13,7 +13,7 @@ function setup({ stateOfA = 'alive', hasHandover = true } = {}) {
   node.set('a', stateOfA)
   const verdicts: string[] = []
   const claims = Object.fromEntries(
-    ['reset', 'paused', 'doubt', 'suspend', 'accused'].map((verdict) => [
+    ['reset', 'paused', 'doubt', 'suspend', 'accused', 'wasAway'].map((verdict) => [
       verdict,
       () => verdicts.push(verdict),
     ]),
@@ -83,10 +83,10 @@ describe('an absence of this node', () => {
     expect(verdicts).toEqual(['accused'])
   })
 
-  it('resets the state when membership reports it', () => {
+  it('is passed on when membership reports it', () => {
     const { node, verdicts } = setup()
     node.reportAway()
-    expect(verdicts).toEqual(['reset'])
+    expect(verdicts).toEqual(['wasAway'])
   })
 
   it('suspends the keys when a drain is undone', () => {
