@@ -67,6 +67,7 @@ export const usage: string = `npm run simulate -- --scenario NAME [--nodes N] [-
   --scenario NAME  scenario to run; --list shows its default node count.
                    sessions-* accept only --seed, --seeds and --json. Those with whole nodes also
                    accept --repeat and --nodes from ${stackNodesMin} to ${stackNodesMax} (default: derived from the seed).
+                   state-large* have more nodes, and accept up to that number.
                    routing* accept --nodes up to ${routingNodesMax}
   --nodes N        number of nodes, up to ${nodesMax}
   --seed S         default 1; the same seed gives the same run
@@ -112,7 +113,7 @@ export function parseCommandLine(args: readonly string[]): Command {
     const nodes =
       flags.nodes === undefined
         ? null
-        : number('--nodes', flags.nodes, stackNodesMin, stackNodesMax)
+        : number('--nodes', flags.nodes, stackNodesMin, ofCluster.nodes ?? stackNodesMax)
     return { kind: 'stack', scenario: ofCluster, nodes, seeds, repeat, json: flags.json }
   }
   const ofRouting = routingScenarios.get(flags.scenario ?? '')
