@@ -12,8 +12,8 @@ importers:
   .:
     dependencies:
       '@hono/node-server':
-        specifier: ^2.2.0
-        version: 2.2.0(hono@5.0.9)
+        specifier: ^2.2.1
+        version: 2.2.1(hono@5.0.11)
       '@opentelemetry/api':
         specifier: ^1.3.0
         version: 1.10.0
@@ -21,8 +21,8 @@ importers:
         specifier: 1.1.0
         version: 1.1.0
       chokidar:
-        specifier: 6.0.1
-        version: 6.0.1
+        specifier: 6.1.0
+        version: 6.1.0
       commander:
         specifier: 15.1.0
         version: 15.1.0
@@ -36,8 +36,8 @@ importers:
         specifier: 7.2.0
         version: 7.2.0
       hono:
-        specifier: ^5.0.9
-        version: 5.0.9
+        specifier: ^5.0.11
+        version: 5.0.11
       p-queue:
         specifier: ^10.0.0
         version: 10.0.0
@@ -70,8 +70,8 @@ importers:
         specifier: 5.0.1
         version: 5.0.1
       pnpm:
-        specifier: 12.31.0
-        version: 12.31.0
+        specifier: 12.32.0
+        version: 12.32.0
       tsup:
         specifier: 9.0.0
         version: 9.0.0(jiti@2.7.0)(postcss@8.5.36)(typescript@6.0.3)(yaml@2.9.1)
@@ -132,8 +132,8 @@ importers:
         specifier: workspace:^
         version: link:../../packages/store
       chokidar:
-        specifier: 6.0.1
-        version: 6.0.1
+        specifier: 6.1.0
+        version: 6.1.0
       commander:
         specifier: 15.1.0
         version: 15.1.0
@@ -175,8 +175,8 @@ importers:
         specifier: 0.28.2
         version: 0.28.2
       preact:
-        specifier: 11.3.0
-        version: 11.3.0
+        specifier: 11.3.1
+        version: 11.3.1
       uplot:
         specifier: 1.6.32
         version: 1.6.32
@@ -206,11 +206,11 @@ importers:
         specifier: workspace:^
         version: link:../../packages/store
       fastify:
-        specifier: 5.12.10
-        version: 5.12.10
+        specifier: 5.12.13
+        version: 5.12.13
       lru-cache:
-        specifier: 11.6.12
-        version: 11.6.12
+        specifier: 11.6.15
+        version: 11.6.15
       nodosum:
         specifier: workspace:^
         version: link:../../packages/nodosum
@@ -431,8 +431,8 @@ importers:
         specifier: 12.9.0
         version: 12.9.0(class-transformer@0.5.1)(class-validator@0.15.1)(reflect-metadata@0.2.2)(rxjs@7.8.2)(supports-color@7.2.0)
       '@nestjs/config':
-        specifier: 12.1.2
-        version: 12.1.2(@nestjs/common@12.9.0(class-transformer@0.5.1)(class-validator@0.15.1)(reflect-metadata@0.2.2)(rxjs@7.8.2)(supports-color@7.2.0))(rxjs@7.8.2)
+        specifier: 12.1.3
+        version: 12.1.3(@nestjs/common@12.9.0(class-transformer@0.5.1)(class-validator@0.15.1)(reflect-metadata@0.2.2)(rxjs@7.8.2)(supports-color@7.2.0))(rxjs@7.8.2)
       '@nestjs/core':
         specifier: 12.9.0
         version: 12.9.0(@nestjs/common@12.9.0(class-transformer@0.5.1)(class-validator@0.15.1)(reflect-metadata@0.2.2)(rxjs@7.8.2)(supports-color@7.2.0))(@nestjs/platform-express@12.9.0)(@nestjs/websockets@12.9.0)(reflect-metadata@0.2.2)(rxjs@7.8.2)
@@ -479,8 +479,8 @@ importers:
         specifier: 8.7.6
         version: 8.7.6(express@5.3.0(supports-color@7.2.0))(supports-color@7.2.0)
       fastify:
-        specifier: 5.12.10
-        version: 5.12.10
+        specifier: 5.12.13
+        version: 5.12.13
       graphql:
         specifier: 17.2.0
         version: 17.2.0
@@ -533,14 +533,14 @@ importers:
   packages/admin:
     dependencies:
       '@hono/node-server':
-        specifier: ^2.2.0
-        version: 2.2.0(hono@5.0.9)
+        specifier: ^2.2.1
+        version: 2.2.1(hono@5.0.11)
       '@nodosum/kernel':
         specifier: workspace:^
         version: link:../kernel
       hono:
-        specifier: ^5.0.9
-        version: 5.0.9
+        specifier: ^5.0.11
+        version: 5.0.11
       pprof-format:
         specifier: ^2.4.1
         version: 2.4.1
@@ -727,8 +727,8 @@ importers:
         specifier: 5.3.0
         version: 5.3.0(supports-color@7.2.0)
       fastify:
-        specifier: 5.12.10
-        version: 5.12.10
+        specifier: 5.12.13
+        version: 5.12.13
       reflect-metadata:
         specifier: 0.2.2
         version: 0.2.2
@@ -942,8 +942,8 @@ importers:
   tests:
     devDependencies:
       '@hono/node-server':
-        specifier: 2.2.0
-        version: 2.2.0(hono@5.0.9)
+        specifier: 2.2.1
+        version: 2.2.1(hono@5.0.11)
       '@nestjs/common':
         specifier: 12.9.0
         version: 12.9.0(class-transformer@0.5.1)(class-validator@0.15.1)(reflect-metadata@0.2.2)(rxjs@7.8.2)(supports-color@7.2.0)
@@ -1002,8 +1002,8 @@ importers:
         specifier: 3.2.0
         version: 3.2.0(@opentelemetry/api@1.10.0)
       '@sentry/node':
-        specifier: 11.31.0
-        version: 11.31.0(rollup@4.71.1)
+        specifier: 11.32.0
+        version: 11.32.0(rollup@4.71.1)
       '@types/compression':
         specifier: 1.8.1
         version: 1.8.1
@@ -1020,14 +1020,14 @@ importers:
         specifier: 5.3.0
         version: 5.3.0(supports-color@7.2.0)
       fastify:
-        specifier: 5.12.10
-        version: 5.12.10
+        specifier: 5.12.13
+        version: 5.12.13
       helmet:
         specifier: 9.0.0
         version: 9.0.0
       hono:
-        specifier: 5.0.9
-        version: 5.0.9
+        specifier: 5.0.11
+        version: 5.0.11
       nodosum:
         specifier: workspace:^
         version: link:../packages/nodosum
@@ -1738,8 +1738,8 @@ packages:
     resolution: {integrity: sha512-kqe6SXPi91qe5Ql3tB4mnD8SGXhplv5E0SpBG7JDzxDPYfxbDSVuxz/RKn0uAVLw4URkSy2P84LiMd88YxCJBQ==}
     engines: {node: '>=22.15.0'}
 
-  '@hono/node-server@2.2.0':
-    resolution: {integrity: sha512-eRiJ2DMgLE5RPSUmU/MApJpXf5TqK3RnGdqXldPExzX/90FdXN4o92r4TDSXowMSEJ6HSNJB6XfBiuiGsqdP4g==}
+  '@hono/node-server@2.2.1':
+    resolution: {integrity: sha512-+QkkvjjC2x+i3WZ6dVjnb39ahAq4ouV4wzd+SDvjqpI4myAyegObZr/WOIjKdNsJHFcYhBZ3vE29DrlsABDF8Q==}
     engines: {node: '>=22.12.0'}
     peerDependencies:
       hono: ^4 || ^5.0.0-0
@@ -1923,8 +1923,8 @@ packages:
       class-validator:
         optional: true
 
-  '@nestjs/config@12.1.2':
-    resolution: {integrity: sha512-J14CdbSdzuqqtRwCTZArl+umX9Zp2yJY5iJ3fZaeyqpzAJEir/gbue51qhsOQfaCP7AA+b4bQwlz1+XgPG0VLQ==}
+  '@nestjs/config@12.1.3':
+    resolution: {integrity: sha512-rS4hniNxXg5bo0uJbWmN5hd06y1Xor4/iVDlm+hrPhTvTFyd3/mFAq5yUhYtRkmM01hZKZYGJkezbtiAcMBB2A==}
     peerDependencies:
       '@nestjs/common': ^11.0.0 || ^12.0.0
       rxjs: ^7.1.0
@@ -2867,91 +2867,91 @@ packages:
     resolution: {integrity: sha512-pOr5+q1fLYKwFN3LAJuGZEnfXDcQ73zqgDHMtGy+K+uIoUqyY+6MeDCWFwfu+4EFuq76I5EPFofoNAI+Bmmq4A==}
     engines: {node: '>=22.13'}
 
-  '@pnpm/exe.android-arm64@12.31.0':
-    resolution: {integrity: sha512-myc3sYU2sGtWKwjdAGNvrC0WnKivnc7DQATat9uV09EhvHV42u5hzbD6E261g51cTYsLBLlWPi0c6Tk9iRmjfw==}
+  '@pnpm/exe.android-arm64@12.32.0':
+    resolution: {integrity: sha512-D6hEqZRLZMqp+HoU8eDz/7RMf4z6eXpuj7Im36wu0khzyWk7StjxEyTWDONZTDjFmj7lMcHlsPEhsAmE9gYxwQ==}
     cpu: [arm64]
     os: [android]
 
-  '@pnpm/exe.android-x64@12.31.0':
-    resolution: {integrity: sha512-wa9e51sHh04Ug2HlLRJLVIPHeVoq0NyLQuti7/9PZGTrVlxZSfMh/z1+x1QXUWuxV44bgPnyvmYL3PL7T+QYpw==}
+  '@pnpm/exe.android-x64@12.32.0':
+    resolution: {integrity: sha512-YM6eaujfTnr0mGrBr8CtH2A9tDmzCmn2WH7nBZARdD2UJRvzuh45MvgmCfcwJYTJpXQx7HmIFNLOYLC0hKLUww==}
     cpu: [x64]
     os: [android]
 
-  '@pnpm/exe.darwin-arm64@12.31.0':
-    resolution: {integrity: sha512-3lh5EZ3/x7mqcmhMcPeQNesUEP7cshw/xi2hiC7Agsv0MtFXaDuEYXSBafADmVjh04zKNQSbDoM3sLvnujHSiw==}
+  '@pnpm/exe.darwin-arm64@12.32.0':
+    resolution: {integrity: sha512-TTWDhyK0ZBGpTPcRh4cvJSAmm2aW8/+F2ACcPdr7bmdg375BRqKn/hjNQqnHVHjZ4r6luIQ9X1h6lOYsh+vicA==}
     cpu: [arm64]
     os: [darwin]
 
-  '@pnpm/exe.darwin-x64@12.31.0':
-    resolution: {integrity: sha512-n42JtIdYRR2a+hjSscRH18q0igZPhr5mX8DOyRpRBX48pRwgRftlarqQwZZQ4etadE17+NHJX3rlS77940fWCQ==}
+  '@pnpm/exe.darwin-x64@12.32.0':
+    resolution: {integrity: sha512-2P/myy9mGGMzfnYQI5CS30jJV31zFEFwd7Pr9qysX79UqNLRQ4hi49DVPSnULc71mxGao5M2eF/pzNj0zs0Ysg==}
     cpu: [x64]
     os: [darwin]
 
-  '@pnpm/exe.freebsd-x64@12.31.0':
-    resolution: {integrity: sha512-7j5KJQBz5rlB4lmHP4IKdd598kUDSzyETEW7pUHMcqHTO5Ofwt461b4S8D0H4p2BNqL9k8PyYGJffl7elb+hZQ==}
+  '@pnpm/exe.freebsd-x64@12.32.0':
+    resolution: {integrity: sha512-EFtoEZgmJq9B7fyVyT5KtFmSsCtHUbc+vI/sOM+Vb/2Jg9/GIq315qTPhB8mGamSpSDrHEhBhphnEFcF6pHSkA==}
     cpu: [x64]
     os: [freebsd]
 
-  '@pnpm/exe.linux-arm64-musl@12.31.0':
-    resolution: {integrity: sha512-LNjpKM5x3Nu2LqIHfn1QBD6CssAPcpUeOlnwPW8+hTEl9SXm+X0GIm749YiI4e8ZEKCvUgnkJCtNjA3CRCMAlg==}
+  '@pnpm/exe.linux-arm64-musl@12.32.0':
+    resolution: {integrity: sha512-Z5tn3FXb2Q1/FjPBLgaaSVWBkvr26ylNja4rhhzCKrJqwUUqcuNTl/8nj9qXWDNGyd2PfMjglWVToxuw2TDb0Q==}
     cpu: [arm64]
     os: [linux]
     libc: [musl]
 
-  '@pnpm/exe.linux-arm64@12.31.0':
-    resolution: {integrity: sha512-zsHXvsTqMDcydOY6DGD4JeNqWJD74IGPk+UodofXCAqBQza1BKnatmJJgoryqP6Mspnc4+cIdGXSlykB4mwbHg==}
+  '@pnpm/exe.linux-arm64@12.32.0':
+    resolution: {integrity: sha512-IpJWj8XFGRYnH509APQ/Gx8f1LakJ9O62PpV2qUwNIPy+8+oNE7Ox+7Xn1flNdX9XcTS0ru7FbgI0P3NTMAEvA==}
     cpu: [arm64]
     os: [linux]
     libc: [glibc]
 
-  '@pnpm/exe.linux-loong64@12.31.0':
-    resolution: {integrity: sha512-3t6Kf8E0i2BGAfuZrlDhW+ss66MhtCMvS0wN8F50FD/Mj6v/TjoVVnC0NW2XOYvjDDPIGnAcE18nYeHQQqo80w==}
+  '@pnpm/exe.linux-loong64@12.32.0':
+    resolution: {integrity: sha512-b4mhD4NA9UmC3qHnzd6MJ3PdV7eXbr6DdLP4p+636qHbrvvmdbxy+MPom4rjt6k+6BK4AuK7d2SpN5GyFsgnoA==}
     cpu: [loong64]
     os: [linux]
     libc: [glibc]
 
-  '@pnpm/exe.linux-ppc64@12.31.0':
-    resolution: {integrity: sha512-vThFJ1mSUaT0XpBKDk4/TPLU2pKI0KBH1psQx755ulvv5kQKBrzHbibSEV9+2FBIsAse/ZUELb5/Hf7sfvdNLQ==}
+  '@pnpm/exe.linux-ppc64@12.32.0':
+    resolution: {integrity: sha512-6B33m+MEbjYBC7D+T2hc00A36AIqAPnyOKfy2j8Fs0BbA8RgImMndTbbmsV8Ftgy5uBBNrQe9xT/OWX/p/CUlg==}
     cpu: [ppc64]
     os: [linux]
     libc: [glibc]
 
-  '@pnpm/exe.linux-riscv64@12.31.0':
-    resolution: {integrity: sha512-hbwxUdpoAvwvS4hGAXgKeaTZobHvE5UpuaMkuEN58x7hwAN/WgG0vm5kATtvfm0YCP+0lS0xn0u9QHrsyCFYzQ==}
+  '@pnpm/exe.linux-riscv64@12.32.0':
+    resolution: {integrity: sha512-+Ojs86rbVhkC2pnQsw1VmSfjvaW+cPdpbDEXammFCFm+uHRJKaSlHTNQAolAyXIEPbD0xeDLjtR5BI7nSD7FCw==}
     cpu: [riscv64]
     os: [linux]
     libc: [glibc]
 
-  '@pnpm/exe.linux-s390x@12.31.0':
-    resolution: {integrity: sha512-El49fqB5a4pHQXIf4eX+OzWb7+3ehVbiWBAkLp2eZVr3NDPbacR+2L8sC01nk+iljtypSTzOQcIxapMZuzV2Aw==}
+  '@pnpm/exe.linux-s390x@12.32.0':
+    resolution: {integrity: sha512-6PEUCoeJyANQ2zeDNVheytaABqlJiQeNEtKshRu9/YQy9NnSM3OQdgUik+fsWfmI1XZbcBSAhTZX9hPFGNVlTQ==}
     cpu: [s390x]
     os: [linux]
     libc: [glibc]
 
-  '@pnpm/exe.linux-x64-musl@12.31.0':
-    resolution: {integrity: sha512-50WiKd0HLE2qx21OzK+l1WBGOxJJlyE7d/Cg++UH6WLxIxptK7RNbHbF7pgz0qXtOtZP5pUKLf/W1CpK3iRlMg==}
+  '@pnpm/exe.linux-x64-musl@12.32.0':
+    resolution: {integrity: sha512-3EqqWYrkAdUZdahKaZ9Crs2saZw/3mvCJqlj2Giv1128FBt23mMTZGJxIIDl84zlTbSrbMZVUeum0lXMM7AA2Q==}
     cpu: [x64]
     os: [linux]
     libc: [musl]
 
-  '@pnpm/exe.linux-x64@12.31.0':
-    resolution: {integrity: sha512-FbXjzFxWxRxmNgeD6M6/YIHQuA+z3/hyvlPqCvrfe8aN0vekv+QUp7FrutIwqd2iqhOSuZWQHCTulRdCV/Qz6g==}
+  '@pnpm/exe.linux-x64@12.32.0':
+    resolution: {integrity: sha512-vizTZQbkZUrV1dpgCJf3driaohfK2bNaIq6NR1Vu7iv3rnXbWzev44dprTCowFMUW9nICB7q8sbYtoxToFwvjA==}
     cpu: [x64]
     os: [linux]
     libc: [glibc]
 
-  '@pnpm/exe.netbsd-x64@12.31.0':
-    resolution: {integrity: sha512-9ZUyCb9MhLbHXiug3cxupBccda4n8OBFzOEfEe50tC2DUmS6lrfpeznHsi0k5DrNMpW9zuQs46/dGoRnUdl1oQ==}
+  '@pnpm/exe.netbsd-x64@12.32.0':
+    resolution: {integrity: sha512-a3YqxyGFXE5UiYFgqVB2D11kY3gpwmicEieVij7MYhRTgyohJOUPgNHJzHaUnjH4SYnjnoOZyW+xqkUEBoFj9g==}
     cpu: [x64]
     os: [netbsd]
 
-  '@pnpm/exe.win32-arm64@12.31.0':
-    resolution: {integrity: sha512-wb17+z33doGg4urel6mlxqF+DeA7nuD05fgtRrXt+zDZeXDkyReEh5t16S4SiKt9bPcixhRO2CcxXkSlvpSkHA==}
+  '@pnpm/exe.win32-arm64@12.32.0':
+    resolution: {integrity: sha512-f7J4yFLxsPc5L/GNDkR4waaeimr9qDqLWTXP2+sxMk2jKUXjIaJGLcBj8FeheV2Xu/qCd/8x275vt3yU32XWTg==}
     cpu: [arm64]
     os: [win32]
 
-  '@pnpm/exe.win32-x64@12.31.0':
-    resolution: {integrity: sha512-Nhj88NukbtfxL4tkH7S050ALVyNWASRIUnWaWccd4QRcDEansWbirYajrm/FeZt+VLz4gmi9lUGNi78wl0vT6Q==}
+  '@pnpm/exe.win32-x64@12.32.0':
+    resolution: {integrity: sha512-9lM4uQ5AJ60XOkPXIl5NZSG5EDpbZ8BokrMoivSNo8hla57265sJmBIR9L8Wc18WOi5RV6Rwg/ExnF+zFErrQw==}
     cpu: [x64]
     os: [win32]
 
@@ -3213,8 +3213,8 @@ packages:
     cpu: [x64]
     os: [win32]
 
-  '@sentry/bundler-plugins@11.31.0':
-    resolution: {integrity: sha512-GXcKd6uTqQcZ7/4nCwTg4cgXQG5fp9kn50bnMy9XxNjrVtfDiTgrvy3DtLpgFh3bu9OImzbckcB6z1Nrr/qyvA==}
+  '@sentry/bundler-plugins@11.32.0':
+    resolution: {integrity: sha512-GbtBWf27sSx46Xao3UciPK65wbE/AI0ijFy9rn5gr9hiqmT6UnuDMlb9KDtVugwqVQxMPFcU+9LX0dP78DK9fg==}
     engines: {node: '>=20.19.0 <22.0.0 || >=22.12.0 <23.0.0 || >=23.2.0'}
     peerDependencies:
       rollup: '>=3.2.0'
@@ -3225,30 +3225,30 @@ packages:
       webpack:
         optional: true
 
-  '@sentry/conventions@0.40.0':
-    resolution: {integrity: sha512-Sg3Y01QzDuV5roLWdJuAEyQy5Q6y7X/XZVTK5HgZbs1CU0MhARteFQdbrVcBnw4ZOaYQXZfhVGUGvzDerVYmRw==}
+  '@sentry/conventions@0.41.0':
+    resolution: {integrity: sha512-H6cLaBwVUjjPLA3dIUX5NrIkmVxJXUCWzvLIyUqvy2bhPapAaEbnxWYB7yC2BfemS1JeThFl07VUVmIYe7VJ0Q==}
     engines: {node: '>=14'}
 
-  '@sentry/core@11.31.0':
-    resolution: {integrity: sha512-u2z43tNLckpU8MIkb4s5aDU2Ht3v6aA+165HGkmpCjNBLmCHufko6JM7ADYNoglrCN0Fjoyg/oRjDVi+pkJT5g==}
+  '@sentry/core@11.32.0':
+    resolution: {integrity: sha512-U6XEVboCrsesXKlW1C59v6gUjO37+uiC2p8j3zWm6HwfB7TJ6CCay+PjR8OScuq6ougUWxKbR8/jle6GuFftsw==}
     engines: {node: '>=20.19.0 <22.0.0 || >=22.12.0 <23.0.0 || >=23.2.0'}
 
-  '@sentry/node@11.31.0':
-    resolution: {integrity: sha512-bsPvcbPUCAhs8yPyRoPB3zHWBuhwPMP0bsfl3ix55AAjKiQb/IwA+XZWIfvrEwFa0iaNWGb2leMaf3W+sYR+0g==}
+  '@sentry/node@11.32.0':
+    resolution: {integrity: sha512-bhizQ5V3VOXFyhUzy9jfGAySQ86TVwZkRXkK1keswIndj9A1ppyXSiSrldR7pR39fD0foDuinzQ7m9MjUpniWQ==}
     engines: {node: '>=20.19.0 <22.0.0 || >=22.12.0 <23.0.0 || >=23.2.0'}
 
-  '@sentry/opentelemetry@11.31.0':
-    resolution: {integrity: sha512-Zo53RUNkZ6yF3JBPX3KLsRAB8JLZO9TvhgRD/CNjSn8DCERL2Jn0+Gcr/EMYfUrhqyzj47NHITdkTBvDlGFqpQ==}
+  '@sentry/opentelemetry@11.32.0':
+    resolution: {integrity: sha512-Eeg7l84em6p7tdtCrkS+1dkWCD2QHuchheMI4YCerqCSNXxJdarUP9G6MVOnNBq3vXfj/7VOoCLIf3WEPEeJFA==}
     engines: {node: '>=20.19.0 <22.0.0 || >=22.12.0 <23.0.0 || >=23.2.0'}
     peerDependencies:
       '@opentelemetry/api': ^1.9.0
 
-  '@sentry/server-runtime-injection@11.31.0':
-    resolution: {integrity: sha512-W3t8yMQSjyPpjcoWZotilhU4wcwRz8s87pHRxbG2ibO9zyjQ4LvmcJtdt5Mk/C5J4t6WXuKRly0ef+26Qb3x9w==}
+  '@sentry/server-runtime-injection@11.32.0':
+    resolution: {integrity: sha512-x79qWWSqOqyqXQy08eg0Z8MPJZeHBZDCuZ4GCIM3o6ld0HB/aPqs4mGDltpi1sgA7O0sM8kAkdvKbOpei9zY2A==}
     engines: {node: '>=20.19.0 <22.0.0 || >=22.12.0 <23.0.0 || >=23.2.0'}
 
-  '@sentry/server-utils@11.31.0':
-    resolution: {integrity: sha512-tzB5f6mREVc7vA26ABjzqIU2JSdrtjGxFf2bJUKQonkzUMMY9QVhm6HQKop65DG5RwEwNZL/cMTKo7LHhY3CDA==}
+  '@sentry/server-utils@11.32.0':
+    resolution: {integrity: sha512-q8JAXltiOrc+L9gd8EZtegoyKOohllkPpYizfDee166YwsxG/nEdwyZWKwawlPT6sg+p0FjBsmysQ2nIpHNWGw==}
     engines: {node: '>=20.19.0 <22.0.0 || >=22.12.0 <23.0.0 || >=23.2.0'}
 
   '@shikijs/core@4.8.3':
@@ -3803,8 +3803,8 @@ packages:
     resolution: {integrity: sha512-TQMmc3w+5AxjpL8iIiwebF73dRDF4fBIieAqGn9RGCWaEVwQ6Fb2cGe31Yns0RRIzii5goJ1Y7xbMwo1TxMplw==}
     engines: {node: '>= 20.19.0'}
 
-  chokidar@6.0.1:
-    resolution: {integrity: sha512-DdCUGv60+pqzfkIoaZhg1n+tbyRB7BpSoBgcTX0d+rIVjrOqOC0VjBjkqMN207DzuCyzSpKOS4rqNCTS7VMCpA==}
+  chokidar@6.1.0:
+    resolution: {integrity: sha512-geEbSoKxIjzCezHR/y3kKWnpqNGrQDQxTf3/aoEbcv0xcrEtFo9+8VQ9wdc3jRtx6t6qnV/cvi88rIsKlYvyhw==}
     engines: {node: '>= 20.19.0'}
 
   cidr-regex@5.0.5:
@@ -4257,6 +4257,9 @@ packages:
   fastify@5.12.10:
     resolution: {integrity: sha512-ieKIElsU4FcDj/7IQ9y3WivB9MKY7z5c7g3MkKysqb+kW2aG5cQ9SPTY8DD7sM8uqWq1/PidFT/6GczhUZaaMg==}
 
+  fastify@5.12.13:
+    resolution: {integrity: sha512-gt/qzS5LOray8QPB0H5ijyJaQCTHonIZVhY+e3Z7f9qjpPNWOVDeBf/ZzZ7uaTrDDUtrqYJrYvCUD8wCveOZ2w==}
+
   fastq@1.20.5:
     resolution: {integrity: sha512-+dv5giXJKX0KDuv811PTv40wzmuwvan6gane0VJdtiThfHRFUzPIKp+Q9e1kT/oanUDCgj7ppIp8X2E2JWt8KQ==}
 
@@ -4470,8 +4473,8 @@ packages:
   highlight.js@10.7.3:
     resolution: {integrity: sha512-tzcUFauisWKNHaRkN4Wjl/ZA07gENAjFl3J/c480dprkGTg5EQstgaNFqBfUqCq54kZRIEcreTsAgF/m2quD7A==}
 
-  hono@5.0.9:
-    resolution: {integrity: sha512-J7sonTp50wpQTaiq7zAhKtBbkGMEdZ6/krYQVXItTSCd/DOg9sV9XbLakgJU7PBYatNLeiRpmtrKUzHs0PUejg==}
+  hono@5.0.11:
+    resolution: {integrity: sha512-T4chLpFZDbQxTNZHoN/JrdlZ5ou0TOuubbX3JNMSyO4UNVvYDc9+4mdoSeXMqySoxWyLpKg1Hqn3nxdwSRz36Q==}
     engines: {node: '>=22.12.0'}
 
   hookable@5.5.3:
@@ -4758,8 +4761,8 @@ packages:
   lru-cache@10.4.3:
     resolution: {integrity: sha512-JNAzZcXrCt42VGLuYz0zfAzDfAvJWW6AfYlDBQyDV5DClI2m5sAmK+OIO7s59XfsRsWHp02jAJrRadPRGTt6SQ==}
 
-  lru-cache@11.6.12:
-    resolution: {integrity: sha512-PiUC81tV7TwirRvX2PBnfYhPUPx1W8avduNrjJbDONu7dRjd7D5/834l/+D1iPy04hQ0ZgL5LP/vI/ZE+dBWLg==}
+  lru-cache@11.6.15:
+    resolution: {integrity: sha512-aYVbQBcl5th1JBw8wSCs/1WPT7VyuT2BOeAq9zcp0SeNA0OWSsjhv6AudMS8L5zssPO9ejzVaZD63HDAQZoVgA==}
     engines: {node: 20 || >=22}
 
   luxon@3.7.2:
@@ -5149,8 +5152,8 @@ packages:
     engines: {node: '>=18.0.0'}
     hasBin: true
 
-  pnpm@12.31.0:
-    resolution: {integrity: sha512-kM3+6MZe+YIIFSUmk7DKFNFrsVKD+1cp2Cs33DPEb2mg3CU5wMyop/c3paHiCjUdYwYRzggJUE+CTap+NvS50A==}
+  pnpm@12.32.0:
+    resolution: {integrity: sha512-YaWcplsKcwGl1zElD3L54tXY9Hs4TOO74A3NsBIvNq4eYizVrglIxs5+N5Hg/RXBiWF4h6+LraJ2kcWYQhjLcA==}
     engines: {node: '>=18'}
     hasBin: true
 
@@ -5195,8 +5198,8 @@ packages:
   pprof-format@2.4.1:
     resolution: {integrity: sha512-p3ngTT9NuBp1kzky3rNXUKWrgsh2EfAwyDjbjbx/49pdQhfh2aEcPgfWxLYXPwvXRzhPUcgW0Uecn9ixJIm4xQ==}
 
-  preact@11.3.0:
-    resolution: {integrity: sha512-wVrk8JgYg6prRFvdGssPI+ZDFNKc5sAlihtovQ/9ZiLYgqctQMGCzlXuPUeYuAO7WwjTPLhvsrD+xMrHZqdKfg==}
+  preact@11.3.1:
+    resolution: {integrity: sha512-LYBONQanuHO4xFk76Si0SwcLI4myGBcRo9pO/DVT3j9OBUQw/JfYgR5rLoAIQYF+oREtJtKHFMiGCPQid9mZFg==}
     peerDependencies:
       preact-render-to-string: '>=6.7.0'
     peerDependenciesMeta:
@@ -5287,6 +5290,10 @@ packages:
 
   readdirp@5.1.1:
     resolution: {integrity: sha512-Kko+Y5XQ6fM+Ce3dq3m9YGxnacYZYl9cA1wZjaF3Vbry2L3i1qVg8+CAgNPsXRArPMUMCaOR7oa9Nqntc43JKA==}
+    engines: {node: '>= 20.19.0'}
+
+  readdirp@6.0.0:
+    resolution: {integrity: sha512-eaXlScDzQRQTKEDnxdy/oQIokFlC7uPjTAm435FaVZuteLgilSh95Oj3hCMoIiQ9w6+fQrPPIdyc6ImDc8bfdw==}
     engines: {node: '>= 20.19.0'}
 
   real-require@1.0.0:
@@ -6005,7 +6012,7 @@ snapshots:
       '@loaderkit/resolve': 1.0.7
       cjs-module-lexer: 1.4.3
       fflate: 0.8.4
-      lru-cache: 11.6.12
+      lru-cache: 11.6.15
       semver: 7.8.6
       typescript: 5.6.1-rc
       validate-npm-package-name: 5.0.1
@@ -6518,9 +6525,9 @@ snapshots:
       '@repeaterjs/repeater': 3.1.0
       tslib: 2.9.1
 
-  '@hono/node-server@2.2.0(hono@5.0.9)':
+  '@hono/node-server@2.2.1(hono@5.0.11)':
     dependencies:
-      hono: 5.0.9
+      hono: 5.0.11
 
   '@humanfs/core@0.19.2':
     dependencies:
@@ -6727,7 +6734,7 @@ snapshots:
     transitivePeerDependencies:
       - supports-color
 
-  '@nestjs/config@12.1.2(@nestjs/common@12.9.0(class-transformer@0.5.1)(class-validator@0.15.1)(reflect-metadata@0.2.2)(rxjs@7.8.2)(supports-color@7.2.0))(rxjs@7.8.2)':
+  '@nestjs/config@12.1.3(@nestjs/common@12.9.0(class-transformer@0.5.1)(class-validator@0.15.1)(reflect-metadata@0.2.2)(rxjs@7.8.2)(supports-color@7.2.0))(rxjs@7.8.2)':
     dependencies:
       '@nestjs/common': 12.9.0(class-transformer@0.5.1)(class-validator@0.15.1)(reflect-metadata@0.2.2)(rxjs@7.8.2)(supports-color@7.2.0)
       '@standard-schema/spec': 1.1.0
@@ -7341,52 +7348,52 @@ snapshots:
 
   '@pnpm/deps.graph-sequencer@1100.0.1': {}
 
-  '@pnpm/exe.android-arm64@12.31.0':
+  '@pnpm/exe.android-arm64@12.32.0':
     optional: true
 
-  '@pnpm/exe.android-x64@12.31.0':
+  '@pnpm/exe.android-x64@12.32.0':
     optional: true
 
-  '@pnpm/exe.darwin-arm64@12.31.0':
+  '@pnpm/exe.darwin-arm64@12.32.0':
     optional: true
 
-  '@pnpm/exe.darwin-x64@12.31.0':
+  '@pnpm/exe.darwin-x64@12.32.0':
     optional: true
 
-  '@pnpm/exe.freebsd-x64@12.31.0':
+  '@pnpm/exe.freebsd-x64@12.32.0':
     optional: true
 
-  '@pnpm/exe.linux-arm64-musl@12.31.0':
+  '@pnpm/exe.linux-arm64-musl@12.32.0':
     optional: true
 
-  '@pnpm/exe.linux-arm64@12.31.0':
+  '@pnpm/exe.linux-arm64@12.32.0':
     optional: true
 
-  '@pnpm/exe.linux-loong64@12.31.0':
+  '@pnpm/exe.linux-loong64@12.32.0':
     optional: true
 
-  '@pnpm/exe.linux-ppc64@12.31.0':
+  '@pnpm/exe.linux-ppc64@12.32.0':
     optional: true
 
-  '@pnpm/exe.linux-riscv64@12.31.0':
+  '@pnpm/exe.linux-riscv64@12.32.0':
     optional: true
 
-  '@pnpm/exe.linux-s390x@12.31.0':
+  '@pnpm/exe.linux-s390x@12.32.0':
     optional: true
 
-  '@pnpm/exe.linux-x64-musl@12.31.0':
+  '@pnpm/exe.linux-x64-musl@12.32.0':
     optional: true
 
-  '@pnpm/exe.linux-x64@12.31.0':
+  '@pnpm/exe.linux-x64@12.32.0':
     optional: true
 
-  '@pnpm/exe.netbsd-x64@12.31.0':
+  '@pnpm/exe.netbsd-x64@12.32.0':
     optional: true
 
-  '@pnpm/exe.win32-arm64@12.31.0':
+  '@pnpm/exe.win32-arm64@12.32.0':
     optional: true
 
-  '@pnpm/exe.win32-x64@12.31.0':
+  '@pnpm/exe.win32-x64@12.32.0':
     optional: true
 
   '@prometheus-io/client@0.16.1':
@@ -7530,10 +7537,10 @@ snapshots:
   '@rollup/rollup-win32-x64-msvc@4.71.1':
     optional: true
 
-  '@sentry/bundler-plugins@11.31.0(rollup@4.71.1)':
+  '@sentry/bundler-plugins@11.32.0(rollup@4.71.1)':
     dependencies:
       '@jridgewell/sourcemap-codec': 1.6.0
-      '@sentry/core': 11.31.0
+      '@sentry/core': 11.32.0
       glob: 15.0.26
       magic-string: 1.5.4
       oxc-parser: 0.152.0
@@ -7541,41 +7548,41 @@ snapshots:
     optionalDependencies:
       rollup: 4.71.1
 
-  '@sentry/conventions@0.40.0': {}
+  '@sentry/conventions@0.41.0': {}
 
-  '@sentry/core@11.31.0':
+  '@sentry/core@11.32.0':
     dependencies:
-      '@sentry/conventions': 0.40.0
+      '@sentry/conventions': 0.41.0
 
-  '@sentry/node@11.31.0(rollup@4.71.1)':
+  '@sentry/node@11.32.0(rollup@4.71.1)':
     dependencies:
       '@opentelemetry/api': 1.10.0
-      '@sentry/bundler-plugins': 11.31.0(rollup@4.71.1)
-      '@sentry/conventions': 0.40.0
-      '@sentry/core': 11.31.0
-      '@sentry/opentelemetry': 11.31.0(@opentelemetry/api@1.10.0)
-      '@sentry/server-runtime-injection': 11.31.0
-      '@sentry/server-utils': 11.31.0
+      '@sentry/bundler-plugins': 11.32.0(rollup@4.71.1)
+      '@sentry/conventions': 0.41.0
+      '@sentry/core': 11.32.0
+      '@sentry/opentelemetry': 11.32.0(@opentelemetry/api@1.10.0)
+      '@sentry/server-runtime-injection': 11.32.0
+      '@sentry/server-utils': 11.32.0
     transitivePeerDependencies:
       - rollup
       - webpack
 
-  '@sentry/opentelemetry@11.31.0(@opentelemetry/api@1.10.0)':
+  '@sentry/opentelemetry@11.32.0(@opentelemetry/api@1.10.0)':
     dependencies:
       '@opentelemetry/api': 1.10.0
-      '@sentry/conventions': 0.40.0
-      '@sentry/core': 11.31.0
+      '@sentry/conventions': 0.41.0
+      '@sentry/core': 11.32.0
 
-  '@sentry/server-runtime-injection@11.31.0':
+  '@sentry/server-runtime-injection@11.32.0':
     dependencies:
-      '@sentry/core': 11.31.0
-      '@sentry/server-utils': 11.31.0
+      '@sentry/core': 11.32.0
+      '@sentry/server-utils': 11.32.0
 
-  '@sentry/server-utils@11.31.0':
+  '@sentry/server-utils@11.32.0':
     dependencies:
       '@opentelemetry/api': 1.10.0
-      '@sentry/conventions': 0.40.0
-      '@sentry/core': 11.31.0
+      '@sentry/conventions': 0.41.0
+      '@sentry/core': 11.32.0
 
   '@shikijs/core@4.8.3':
     dependencies:
@@ -8150,9 +8157,9 @@ snapshots:
     dependencies:
       readdirp: 5.1.1
 
-  chokidar@6.0.1:
+  chokidar@6.1.0:
     dependencies:
-      readdirp: 5.1.1
+      readdirp: 6.0.0
 
   cidr-regex@5.0.5: {}
 
@@ -8683,6 +8690,24 @@ snapshots:
       semver: 7.8.6
       toad-cache: 3.7.4
 
+  fastify@5.12.13:
+    dependencies:
+      '@fastify/ajv-compiler': 4.0.9
+      '@fastify/error': 4.3.0
+      '@fastify/fast-json-stringify-compiler': 5.2.0
+      '@fastify/proxy-addr': 5.1.3
+      abstract-logging: 2.0.1
+      avvio: 9.3.1
+      fast-json-stringify: 7.4.3
+      find-my-way: 9.11.0
+      light-my-request: 6.8.4
+      pino: 10.4.0
+      process-warning: 5.1.1
+      rfdc: 1.4.1
+      secure-json-parse: 4.1.1
+      semver: 7.8.6
+      toad-cache: 3.7.4
+
   fastq@1.20.5:
     dependencies:
       reusify: 1.1.0
@@ -8915,7 +8940,7 @@ snapshots:
 
   highlight.js@10.7.3: {}
 
-  hono@5.0.9: {}
+  hono@5.0.11: {}
 
   hookable@5.5.3: {}
 
@@ -9150,7 +9175,7 @@ snapshots:
 
   lru-cache@10.4.3: {}
 
-  lru-cache@11.6.12: {}
+  lru-cache@11.6.15: {}
 
   luxon@3.7.2: {}
 
@@ -9639,24 +9664,24 @@ snapshots:
       - supports-color
       - utf-8-validate
 
-  pnpm@12.31.0:
+  pnpm@12.32.0:
     optionalDependencies:
-      '@pnpm/exe.android-arm64': 12.31.0
-      '@pnpm/exe.android-x64': 12.31.0
-      '@pnpm/exe.darwin-arm64': 12.31.0
-      '@pnpm/exe.darwin-x64': 12.31.0
-      '@pnpm/exe.freebsd-x64': 12.31.0
-      '@pnpm/exe.linux-arm64': 12.31.0
-      '@pnpm/exe.linux-arm64-musl': 12.31.0
-      '@pnpm/exe.linux-loong64': 12.31.0
-      '@pnpm/exe.linux-ppc64': 12.31.0
-      '@pnpm/exe.linux-riscv64': 12.31.0
-      '@pnpm/exe.linux-s390x': 12.31.0
-      '@pnpm/exe.linux-x64': 12.31.0
-      '@pnpm/exe.linux-x64-musl': 12.31.0
-      '@pnpm/exe.netbsd-x64': 12.31.0
-      '@pnpm/exe.win32-arm64': 12.31.0
-      '@pnpm/exe.win32-x64': 12.31.0
+      '@pnpm/exe.android-arm64': 12.32.0
+      '@pnpm/exe.android-x64': 12.32.0
+      '@pnpm/exe.darwin-arm64': 12.32.0
+      '@pnpm/exe.darwin-x64': 12.32.0
+      '@pnpm/exe.freebsd-x64': 12.32.0
+      '@pnpm/exe.linux-arm64': 12.32.0
+      '@pnpm/exe.linux-arm64-musl': 12.32.0
+      '@pnpm/exe.linux-loong64': 12.32.0
+      '@pnpm/exe.linux-ppc64': 12.32.0
+      '@pnpm/exe.linux-riscv64': 12.32.0
+      '@pnpm/exe.linux-s390x': 12.32.0
+      '@pnpm/exe.linux-x64': 12.32.0
+      '@pnpm/exe.linux-x64-musl': 12.32.0
+      '@pnpm/exe.netbsd-x64': 12.32.0
+      '@pnpm/exe.win32-arm64': 12.32.0
+      '@pnpm/exe.win32-x64': 12.32.0
 
   postcss-load-config@6.0.1(jiti@2.7.0)(postcss@8.5.36)(yaml@2.9.1):
     dependencies:
@@ -9684,7 +9709,7 @@ snapshots:
 
   pprof-format@2.4.1: {}
 
-  preact@11.3.0: {}
+  preact@11.3.1: {}
 
   prelude-ls@1.2.1: {}
 
@@ -9764,6 +9789,8 @@ snapshots:
       picomatch: 2.3.2
 
   readdirp@5.1.1: {}
+
+  readdirp@6.0.0: {}
 
   real-require@1.0.0: {}
 
