@@ -1,6 +1,11 @@
 /**
  * Keeps the fields that a schema neither reads nor returns in this process. The receiver applies the transforms, so the
  * rest stays as it is. Decision 0072 has the reasons.
+ *
+ * 1. If the output has every field of the input, the input travels. Most payloads end here, after one parse.
+ * 2. The input is parsed without the fields that the output lacks. If the output is the same, they stay behind.
+ * 3. Otherwise, or if a part has no counterpart in the output, proxies note each object's reads during a parse,
+ *    and the unread fields stay behind.
  */
 import type { EncodedPayload, PayloadCodec } from '@nodosum/kernel/codec'
 import { isPlainObject } from '@nodosum/kernel/internal'
