@@ -235,7 +235,8 @@ describe('on PostgreSQL', () => {
     const { pool } = await postgres()
     await pool.query('CREATE TABLE IF NOT EXISTS orders (id text)')
     const [outbox = ''] = programsOf('guide/outbox.md')
-    const [program = '', transaction = ''] = programsOf('guide/events.md')
+    const [program = '', ...parts] = programsOf('guide/events.md')
+    const transaction = parts.find((code) => code.includes('await inTransaction')) ?? ''
     const { printed } = await startOnPostgres(
       [
         "import { postgresStore } from 'nodosum/postgres'",

@@ -111,6 +111,8 @@ export class LimitWorkload implements Workload {
         await this.#count(process, key)
         while ((await this.#logIn(process, key)) <= limit);
       }
+      // A breaker that a fault has opened admits one probe, and refuses the calls beside it.
+      if (!this.#isOrderly) for (const key of keys) await this.#count(process, key)
       await Promise.all(keys.map(check))
       server.isWitness = true
     }
