@@ -24,6 +24,8 @@ export type GuestWork =
   | 'queue'
   /** Data has yet to reach another node. */
   | 'handover'
+  /** After a pause, the peers have yet to confirm that its data is current. A draining node can no longer ask them. */
+  | 'confirmation'
 
 /** The steps of a drain, in their order. */
 export type DrainStep =

@@ -44,6 +44,12 @@ export class IdleWatch {
     }
   }
 
+  /** Resolves when the condition is false, or after `timeoutMs`. */
+  waitAtMost(timeoutMs: number, isWaiting: () => boolean): Promise<void> {
+    const untilMs = this.#timers.nowMs() + timeoutMs
+    return this.waitWhile(isWaiting, () => untilMs - this.#timers.nowMs())
+  }
+
   /** Resolves when nothing is pending, or the count has not reached a new low for `stalledMs`. */
   waitWhileFalling(pending: () => number, stalledMs: number): Promise<void> {
     let [fewest, untilMs] = [Infinity, 0]

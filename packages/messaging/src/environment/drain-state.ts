@@ -3,6 +3,9 @@ import { currentHandler, topicHandler } from '../base/current-handler.ts'
 import type { Directory, Session } from '../ports.ts'
 import type { DrainStage } from '../wire/drain-frames.ts'
 
+/** How long a handover waits for the peers to confirm this node's data after a pause. They first have to reconnect. */
+export const confirmationMs = 2_000
+
 /** How far this node and its peers have drained, and which of them take calls when no member is ready. */
 export class DrainState {
   stage: DrainStage = 'serving'

@@ -2,6 +2,7 @@ import { NodosumError } from '@nodosum/kernel'
 import { type Guest, within } from '@nodosum/kernel/internal'
 import { topicHandler } from '../base/current-handler.ts'
 import { nodeClosed } from '../base/failure.ts'
+import { confirmationMs } from '../environment/drain-state.ts'
 import type { Environment } from '../environment/environment.ts'
 import type { PeerLinks } from '../links/peer-links.ts'
 import type { DrainStage } from '../wire/drain-frames.ts'
@@ -63,6 +64,12 @@ export class Shutdown {
     if (context !== undefined) drain.callers.add(context)
     if (drainDeadlineMs !== undefined) this.#requestedUntilMs = scheduler.nowMs() + drainDeadlineMs
     idleWatch.notify()
+  }
+
+  /** Call it before the node announces that it leaves, if its guests have a `confirmation` to wait for. */
+  confirmed(withinMs: number = confirmationMs): Promise<void> {
+    const isWaiting = (): boolean => this.#guests.has('confirmation')
+    return this.#environment.idleWatch.waitAtMost(Math.min(withinMs, confirmationMs), isWaiting)
   }
 
   /** Asks the peers to route their calls elsewhere. Call it when membership announces the drain. */
@@ -149,6 +156,7 @@ export class Shutdown {
   async leave(): Promise<void> {
     const { rerouting, directory } = this.#environment
     try {
+      if (this.#guests.has('confirmation')) await this.confirmed()
       this.finish()
       if (directory.client !== undefined) await this.#flushClient()
       if (rerouting.messages > 0) await this.#flushed(() => rerouting.messages)
@@ -211,12 +219,8 @@ export class Shutdown {
   }
 
   #flushed(pending: () => number): Promise<void> {
-    const { scheduler, options, idleWatch } = this.#environment
-    const untilMs = scheduler.nowMs() + options.flushTimeoutMs
-    return idleWatch.waitWhile(
-      () => pending() > 0,
-      () => untilMs - scheduler.nowMs(),
-    )
+    const { options, idleWatch } = this.#environment
+    return idleWatch.waitAtMost(options.flushTimeoutMs, () => pending() > 0)
   }
 
   #refuseAll(error: NodosumError): void {

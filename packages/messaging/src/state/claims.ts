@@ -2,6 +2,7 @@ import type { NodeId, TimerHandle } from '@nodosum/kernel'
 import { within } from '@nodosum/kernel/internal'
 import { inRootContext } from '@nodosum/kernel/node/internal'
 import { handlerFailure, ReadyFailure } from '../base/failure.ts'
+import { confirmationMs } from '../environment/drain-state.ts'
 import { rendezvousOwner } from '../routing/rendezvous.ts'
 import { ClaimProgress } from './claim-progress.ts'
 import {
@@ -64,6 +65,8 @@ export class Claims {
   #hasPulled = false
   /** Whether stale copies may exist. No value moves until this node has heard from every peer. */
   #isInDoubt = false
+  /** Whether a pause is the only reason for the doubt. The peers' grants then end it. */
+  #hasOnlyPaused = false
   /** The boot ids of the peers that have yet to tell what they did while this node was paused. */
   readonly #witnesses = new Set<string>()
   #lastReset = { atMs: Number.NEGATIVE_INFINITY, refutations: 0 }
@@ -104,6 +107,11 @@ export class Claims {
 
   get isInDoubt(): boolean {
     return this.#isInDoubt
+  }
+
+  /** Whether a claim may yet show that a pause has left the entries current. */
+  get awaitsConfirmation(): boolean {
+    return this.#isInDoubt && this.#hasOnlyPaused && this.#isNeeded()
   }
 
   /** Whether another node may have used this node's keys. One that was alone before its pause, and still is, has no rival. */
@@ -196,6 +204,7 @@ export class Claims {
     if (!this.#hasPulled) return
     this.suspend(sample)
     this.#isInDoubt = true
+    this.#hasOnlyPaused = false
     if (this.#claim?.pulling) this.#claim.isVoid = true
   }
 
@@ -206,7 +215,9 @@ export class Claims {
   paused(witnesses: readonly Peer[]): void {
     if (!this.#hasPulled) return
     for (const [, boot] of witnesses) this.#witnesses.add(boot)
+    const hasOnlyPaused = this.#hasOnlyPaused || !this.#isInDoubt
     this.doubt(this.#deps.peers.holders.length > smallClusterMax ? this.#drawSample() : null)
+    this.#hasOnlyPaused = hasOnlyPaused
   }
 
   /** Discards all entries, because other nodes may have used their keys. */
@@ -240,6 +251,13 @@ export class Claims {
     // A node without the right is never granted a claim, but could pull without one.
     const denial = request.type === 'pull' && this.#deps.peers.denial(from)
     if (denial) throw denial
+    this.#deps.checkAbsence()
+    // Otherwise the pull would discard entries that are most likely current.
+    if (request.type === 'pull' && this.awaitsConfirmation)
+      await this.#deps.host.environment.idleWatch.waitAtMost(
+        confirmationMs,
+        () => this.awaitsConfirmation,
+      )
     const own = this.#claim
     // A claim that has spared this peer may not have asked it for its turn, so the pull waits for its end.
     if (request.type === 'pull' && own?.spared.includes(from) && this.#rivals(from, request.view))
@@ -404,9 +422,15 @@ export class Claims {
   #checkWitnesses(granted: ReadonlySet<string>): void {
     // The claim has spared the present peers that it has not asked.
     const present = new Set(this.#deps.peers.others().map(([, boot]) => boot))
-    if (!this.#witnesses.isSubsetOf(present.union(granted)))
+    if (!this.#witnesses.isSubsetOf(present.union(granted))) {
       this.#deps.table.invalidateWhere(() => true)
+      this.#hasOnlyPaused = false
+    }
     this.#witnesses.clear()
+    if (!this.awaitsConfirmation) return
+    // No peer has completed a claim without this node, so values may move in this one.
+    this.#isInDoubt = false
+    this.#deps.host.environment.idleWatch.notify()
   }
 
   #granted(peer: Peer, { isClear, isTrusted, completed }: Permission): void {

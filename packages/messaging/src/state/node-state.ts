@@ -261,6 +261,11 @@ export class NodeState implements OpenState {
     )
   }
 
+  awaitsConfirmation(): boolean {
+    this.#staleness.checkAbsence()
+    return this.#claims.awaitsConfirmation && this.#table.size > 0
+  }
+
   memberChanged(member: StateMember): void {
     this.#staleness.checkAbsence()
     this.#staleness.memberChanged(member)

@@ -66,7 +66,9 @@ export class StateRegistry implements Guest {
   }
 
   has(work: GuestWork): boolean {
-    return work === 'handover' && this.#states.values().some((state) => state.isBusy)
+    const states = this.#states.values()
+    if (work === 'confirmation') return states.some((state) => state.awaitsConfirmation())
+    return work === 'handover' && states.some((state) => state.isBusy)
   }
 
   memberChanged(news: MemberNews): void {

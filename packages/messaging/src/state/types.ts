@@ -174,6 +174,8 @@ export interface OpenState extends KeyGate {
   readonly local: LocalState<unknown>
   /** Whether leaving now would abandon a running callback, or entries that a peer can take. */
   readonly isBusy: boolean
+  /** Whether it has entries, and the peers have yet to confirm them after a pause. */
+  awaitsConfirmation(): boolean
   memberChanged(member: StateMember): void
   /** Call when the owners may have changed in another way. */
   review(): void
