@@ -107,7 +107,8 @@ export class App {
     const state = keyedState({
       load: (key) => host.load(key),
       handover: z.number(),
-      onThrow: 'reload',
+      // The last release always reloads, and rejects the option that the upgrade notes add.
+      ...(process.env.CHAOS_RELEASE === undefined && { onThrow: 'reload' }),
     })
     const count = (task: Task, context: MessageContext) =>
       state.use(context, task.key, async (entry) => {
