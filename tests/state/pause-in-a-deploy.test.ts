@@ -50,3 +50,21 @@ describe.each([0, 300, 600, 900])('a short pause, %i ms into a second', (phaseMs
     expect(await addToEach('a')).toEqual(new Set([1, 2]))
   })
 })
+
+test.each(['drain', 'close'] as const)(
+  'a node that has failed during its pause hands over no stale entry in its %s',
+  async (leave) => {
+    const { cluster, addToEach, violations } = await startCounters({ source: 'both', seed: 1 })
+    await addToEach('a')
+    // Without the partition, buffered gossip would inform the node as it resumes.
+    cluster.partition(['a', 'c'], ['b'])
+    cluster.pause('b')
+    await cluster.advance(20_000)
+    await addToEach('a')
+    cluster.heal()
+    cluster.resume('b')
+    await cluster.run<unknown>(cluster.node('b')[leave]())
+    expect(await addToEach('a')).toEqual(new Set([3]))
+    expect(violations).toEqual([])
+  },
+)
