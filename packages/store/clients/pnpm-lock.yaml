@@ -15,14 +15,14 @@ importers:
         specifier: 7.10.1
         version: 7.10.1
       '@prisma/client':
-        specifier: 7.10.1
-        version: 7.10.1
+        specifier: 7.11.0
+        version: 7.11.0
       '@prisma/orm-postgres':
-        specifier: 8.0.1
-        version: 8.0.1(@prisma/orm-family-sql@8.0.1(@prisma/orm-framework@8.0.1)(@prisma/orm-toolchain@8.0.1(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.0.1)))(@prisma/orm-framework@8.0.1)(@prisma/orm-target-postgres@8.0.1(@prisma/orm-family-sql@8.0.1(@prisma/orm-framework@8.0.1)(@prisma/orm-toolchain@8.0.1(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.0.1)))(@prisma/orm-framework@8.0.1)(@prisma/orm-toolchain@8.0.1(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.0.1))(@types/pg@8.23.1)(pg@8.23.1)(temporal-polyfill@1.0.9))(@prisma/orm-toolchain@8.0.1(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.0.1))(@types/pg@8.23.1)(pg@8.23.1)(temporal-polyfill@1.0.9)
+        specifier: 8.1.0
+        version: 8.1.0(@prisma/orm-family-sql@8.1.0(@prisma/orm-framework@8.1.0)(@prisma/orm-toolchain@8.1.0(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.1.0)))(@prisma/orm-framework@8.1.0)(@prisma/orm-target-postgres@8.1.0(@prisma/orm-family-sql@8.1.0(@prisma/orm-framework@8.1.0)(@prisma/orm-toolchain@8.1.0(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.1.0)))(@prisma/orm-framework@8.1.0)(@prisma/orm-toolchain@8.1.0(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.1.0))(@types/pg@8.23.1)(pg@8.23.1)(temporal-polyfill@1.0.9))(@prisma/orm-toolchain@8.1.0(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.1.0))(@types/pg@8.23.1)(pg@8.23.1)(temporal-polyfill@1.0.9)
       drizzle-orm:
         specifier: 0.45.4
-        version: 0.45.4(@prisma/client@7.10.1)(@types/pg@8.23.1)(knex@3.3.0(pg@8.23.1))(kysely@0.29.10)(pg@8.23.1)(postgres@4.4.0)
+        version: 0.45.4(@prisma/client@7.11.0)(@types/pg@8.23.1)(knex@3.3.0(pg@8.23.1))(kysely@0.29.10)(pg@8.23.1)(postgres@4.4.0)
       knex:
         specifier: 3.3.0
         version: 3.3.0(pg@8.23.1)
@@ -96,11 +96,11 @@ packages:
     peerDependencies:
       '@prisma/management-api-sdk': ^1.55.0
 
-  '@prisma/client-runtime-utils@7.10.1':
-    resolution: {integrity: sha512-AzoATVIgmO3lcZfM443+9SI7+cyLMW2+Psw4op8WQHpHvHCX//CKxv8fwhiL0yGWF8DjdQrFewxrZo5McBdB8g==}
+  '@prisma/client-runtime-utils@7.11.0':
+    resolution: {integrity: sha512-TLrRFRw/IvaCPaxPEK+EQ5oE2lwhAUZx+AJ7oloNmbDNKh5iR7s4FXlpxTncEYaNm9kDQAHaibPbDiu6NjIJDw==}
 
-  '@prisma/client@7.10.1':
-    resolution: {integrity: sha512-5tgAbFGh//zVOC6WPNVgziOErJHYkUE+wmqCwbIyq6IrTXUYtv9y2iBFGh/Owo99Mx0+cr0j1FOrxkYBMuyhaQ==}
+  '@prisma/client@7.11.0':
+    resolution: {integrity: sha512-M3jPQ0cSzr1RohfQBi7w5TK9KadRwU/i3bl2Ki/yKETe35PmnXJrAXj5fZPj7j+wu81vnQyJdYu+8uRnuQUqcA==}
     engines: {node: ^20.19 || ^22.12 || >=24.0}
     peerDependencies:
       prisma: '*'
@@ -120,31 +120,31 @@ packages:
   '@prisma/management-api-sdk@1.126.0':
     resolution: {integrity: sha512-484MEY5qO+BShZg9a5H3zMNSu/0jL3oNVpyDBUO6eDNpwK9GNoHgT+RQ/UMPWHnSiRu7Y1CbxfrDjADS4z8OFw==}
 
-  '@prisma/orm-family-sql@8.0.1':
-    resolution: {integrity: sha512-N0DswOI2/LMSO7Svl/UzC32HN0SE/ysSme4NACx6YRTKNw8pucrKjV6oq+UGOB1rhCvcbnsO6DaS2lUCkam1Qw==}
+  '@prisma/orm-family-sql@8.1.0':
+    resolution: {integrity: sha512-6eVlCShG5AMpChiMDRSHPvpR9Ea+eUanuy2Lbj2f+DMOmhaYUJ+0AqoL75PDkCHhwjdDc+z4zpZcuec9KluLXA==}
     peerDependencies:
-      '@prisma/orm-framework': ~8.0.1
-      '@prisma/orm-toolchain': ~8.0.1
+      '@prisma/orm-framework': ~8.1.0
+      '@prisma/orm-toolchain': ~8.1.0
       typescript: '>=5.9'
     peerDependenciesMeta:
       typescript:
         optional: true
 
-  '@prisma/orm-framework@8.0.1':
-    resolution: {integrity: sha512-ndYuSy3QEtQE8HWx0WWi2E8fJxRqERxlM4xOda13RPUTSCY0S1GxH/qW/q4dPVhv7aQ6OqwIwN6z52iXDFhe6A==}
+  '@prisma/orm-framework@8.1.0':
+    resolution: {integrity: sha512-rqoEpLPT2Y78tkZ6QyDZsE0W7ujNr8XXnR37vmyZguP47XRTm2eQIjpnR9ae4zULy527zfWVwGEynchsY2xR4g==}
     peerDependencies:
       typescript: '>=5.9'
     peerDependenciesMeta:
       typescript:
         optional: true
 
-  '@prisma/orm-postgres@8.0.1':
-    resolution: {integrity: sha512-59ygCQd3+kH8nR2vM/jiyvbP8PIJi3ZjwNIPmYpyOJsZvU4tTfVBDcAUjnfu0ykzdstDQVpJ/lMhgxXdDC0u4A==}
+  '@prisma/orm-postgres@8.1.0':
+    resolution: {integrity: sha512-LrkjvWqfgOCfpJ4DkDn40eeiwfD8e2qHGECyPmMrAAuE9Bwe6zRDnbYawkrZXkFD9ZLtV+feCYaM0iAsjKhYoA==}
     peerDependencies:
-      '@prisma/orm-family-sql': ~8.0.1
-      '@prisma/orm-framework': ~8.0.1
-      '@prisma/orm-target-postgres': ~8.0.1
-      '@prisma/orm-toolchain': ~8.0.1
+      '@prisma/orm-family-sql': ~8.1.0
+      '@prisma/orm-framework': ~8.1.0
+      '@prisma/orm-target-postgres': ~8.1.0
+      '@prisma/orm-toolchain': ~8.1.0
       '@types/pg': ^8.20.0
       pg: ^8.22.0
       temporal-polyfill: ^1.0.8
@@ -153,12 +153,12 @@ packages:
       typescript:
         optional: true
 
-  '@prisma/orm-target-postgres@8.0.1':
-    resolution: {integrity: sha512-YxT84KWVnTbyKNy4RN9OEVw7dauCp4MbkJ+zTLAe5MtMErZU2EbZUU+trigvf5Ln5doq28e0leylaScbh5MRPw==}
+  '@prisma/orm-target-postgres@8.1.0':
+    resolution: {integrity: sha512-R6FzIxc/kNAF/s2hvbRYD2StAfOSxR0E+tGjw1hjDpeuDXrIguCvzP5U5BGH5Sf0exyTEJkVMtNyPY//WKXJrA==}
     peerDependencies:
-      '@prisma/orm-family-sql': ~8.0.1
-      '@prisma/orm-framework': ~8.0.1
-      '@prisma/orm-toolchain': ~8.0.1
+      '@prisma/orm-family-sql': ~8.1.0
+      '@prisma/orm-framework': ~8.1.0
+      '@prisma/orm-toolchain': ~8.1.0
       '@types/pg': ^8.20.0
       pg: ^8.22.0
       temporal-polyfill: ^1.0.8
@@ -167,11 +167,11 @@ packages:
       typescript:
         optional: true
 
-  '@prisma/orm-toolchain@8.0.1':
-    resolution: {integrity: sha512-6p4uXuHEVZJPJyvEhJh/xiWXtG19mNgAUj6mf0ffc2FfETZ5lCXysBlz4UBGrEBdYn3RhjE5KdqkRHFYMPXZSg==}
+  '@prisma/orm-toolchain@8.1.0':
+    resolution: {integrity: sha512-IH8Yzk/hbHnr2SpTpERdh5jimLFIazSGsp/32pEKDDpAx0fC6wqJTevQI2HDqGEphT6pVI9fyKWAgX5s0Q1jQw==}
     peerDependencies:
       '@prisma/cli-engine': 0.12.5
-      '@prisma/orm-framework': ~8.0.1
+      '@prisma/orm-framework': ~8.1.0
       typescript: '>=5.9'
     peerDependenciesMeta:
       typescript:
@@ -972,11 +972,11 @@ snapshots:
     transitivePeerDependencies:
       - magicast
 
-  '@prisma/client-runtime-utils@7.10.1': {}
+  '@prisma/client-runtime-utils@7.11.0': {}
 
-  '@prisma/client@7.10.1':
+  '@prisma/client@7.11.0':
     dependencies:
-      '@prisma/client-runtime-utils': 7.10.1
+      '@prisma/client-runtime-utils': 7.11.0
 
   '@prisma/debug@7.10.1': {}
 
@@ -988,10 +988,10 @@ snapshots:
     dependencies:
       openapi-fetch: 0.14.0
 
-  '@prisma/orm-family-sql@8.0.1(@prisma/orm-framework@8.0.1)(@prisma/orm-toolchain@8.0.1(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.0.1))':
+  '@prisma/orm-family-sql@8.1.0(@prisma/orm-framework@8.1.0)(@prisma/orm-toolchain@8.1.0(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.1.0))':
     dependencies:
-      '@prisma/orm-framework': 8.0.1
-      '@prisma/orm-toolchain': 8.0.1(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.0.1)
+      '@prisma/orm-framework': 8.1.0
+      '@prisma/orm-toolchain': 8.1.0(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.1.0)
       '@standard-schema/spec': 1.1.0
       arktype: 2.2.10
       pathe: 2.0.3
@@ -999,7 +999,7 @@ snapshots:
       tinyglobby: 0.2.17
       ts-toolbelt: 9.6.0
 
-  '@prisma/orm-framework@8.0.1':
+  '@prisma/orm-framework@8.1.0':
     dependencies:
       '@standard-schema/spec': 1.1.0
       arktype: 2.2.10
@@ -1009,12 +1009,12 @@ snapshots:
       tinyglobby: 0.2.17
       uniku: 0.6.0
 
-  '@prisma/orm-postgres@8.0.1(@prisma/orm-family-sql@8.0.1(@prisma/orm-framework@8.0.1)(@prisma/orm-toolchain@8.0.1(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.0.1)))(@prisma/orm-framework@8.0.1)(@prisma/orm-target-postgres@8.0.1(@prisma/orm-family-sql@8.0.1(@prisma/orm-framework@8.0.1)(@prisma/orm-toolchain@8.0.1(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.0.1)))(@prisma/orm-framework@8.0.1)(@prisma/orm-toolchain@8.0.1(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.0.1))(@types/pg@8.23.1)(pg@8.23.1)(temporal-polyfill@1.0.9))(@prisma/orm-toolchain@8.0.1(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.0.1))(@types/pg@8.23.1)(pg@8.23.1)(temporal-polyfill@1.0.9)':
+  '@prisma/orm-postgres@8.1.0(@prisma/orm-family-sql@8.1.0(@prisma/orm-framework@8.1.0)(@prisma/orm-toolchain@8.1.0(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.1.0)))(@prisma/orm-framework@8.1.0)(@prisma/orm-target-postgres@8.1.0(@prisma/orm-family-sql@8.1.0(@prisma/orm-framework@8.1.0)(@prisma/orm-toolchain@8.1.0(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.1.0)))(@prisma/orm-framework@8.1.0)(@prisma/orm-toolchain@8.1.0(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.1.0))(@types/pg@8.23.1)(pg@8.23.1)(temporal-polyfill@1.0.9))(@prisma/orm-toolchain@8.1.0(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.1.0))(@types/pg@8.23.1)(pg@8.23.1)(temporal-polyfill@1.0.9)':
     dependencies:
-      '@prisma/orm-family-sql': 8.0.1(@prisma/orm-framework@8.0.1)(@prisma/orm-toolchain@8.0.1(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.0.1))
-      '@prisma/orm-framework': 8.0.1
-      '@prisma/orm-target-postgres': 8.0.1(@prisma/orm-family-sql@8.0.1(@prisma/orm-framework@8.0.1)(@prisma/orm-toolchain@8.0.1(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.0.1)))(@prisma/orm-framework@8.0.1)(@prisma/orm-toolchain@8.0.1(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.0.1))(@types/pg@8.23.1)(pg@8.23.1)(temporal-polyfill@1.0.9)
-      '@prisma/orm-toolchain': 8.0.1(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.0.1)
+      '@prisma/orm-family-sql': 8.1.0(@prisma/orm-framework@8.1.0)(@prisma/orm-toolchain@8.1.0(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.1.0))
+      '@prisma/orm-framework': 8.1.0
+      '@prisma/orm-target-postgres': 8.1.0(@prisma/orm-family-sql@8.1.0(@prisma/orm-framework@8.1.0)(@prisma/orm-toolchain@8.1.0(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.1.0)))(@prisma/orm-framework@8.1.0)(@prisma/orm-toolchain@8.1.0(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.1.0))(@types/pg@8.23.1)(pg@8.23.1)(temporal-polyfill@1.0.9)
+      '@prisma/orm-toolchain': 8.1.0(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.1.0)
       '@types/node': 26.1.2
       '@types/pg': 8.23.1
       arktype: 2.2.10
@@ -1026,11 +1026,11 @@ snapshots:
       temporal-spec: 1.0.1
       tinyglobby: 0.2.17
 
-  '@prisma/orm-target-postgres@8.0.1(@prisma/orm-family-sql@8.0.1(@prisma/orm-framework@8.0.1)(@prisma/orm-toolchain@8.0.1(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.0.1)))(@prisma/orm-framework@8.0.1)(@prisma/orm-toolchain@8.0.1(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.0.1))(@types/pg@8.23.1)(pg@8.23.1)(temporal-polyfill@1.0.9)':
+  '@prisma/orm-target-postgres@8.1.0(@prisma/orm-family-sql@8.1.0(@prisma/orm-framework@8.1.0)(@prisma/orm-toolchain@8.1.0(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.1.0)))(@prisma/orm-framework@8.1.0)(@prisma/orm-toolchain@8.1.0(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.1.0))(@types/pg@8.23.1)(pg@8.23.1)(temporal-polyfill@1.0.9)':
     dependencies:
-      '@prisma/orm-family-sql': 8.0.1(@prisma/orm-framework@8.0.1)(@prisma/orm-toolchain@8.0.1(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.0.1))
-      '@prisma/orm-framework': 8.0.1
-      '@prisma/orm-toolchain': 8.0.1(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.0.1)
+      '@prisma/orm-family-sql': 8.1.0(@prisma/orm-framework@8.1.0)(@prisma/orm-toolchain@8.1.0(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.1.0))
+      '@prisma/orm-framework': 8.1.0
+      '@prisma/orm-toolchain': 8.1.0(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.1.0)
       '@standard-schema/spec': 1.1.0
       '@types/node': 26.1.2
       '@types/pg': 8.23.1
@@ -1043,10 +1043,10 @@ snapshots:
       temporal-polyfill: 1.0.9
       temporal-spec: 1.0.1
 
-  '@prisma/orm-toolchain@8.0.1(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.0.1)':
+  '@prisma/orm-toolchain@8.1.0(@prisma/cli-engine@0.12.5(@prisma/management-api-sdk@1.126.0))(@prisma/orm-framework@8.1.0)':
     dependencies:
       '@prisma/cli-engine': 0.12.5(@prisma/management-api-sdk@1.126.0)
-      '@prisma/orm-framework': 8.0.1
+      '@prisma/orm-framework': 8.1.0
       '@vercel/detect-agent': 1.2.3
       arktype: 2.2.10
       c12: 3.3.4
@@ -1178,9 +1178,9 @@ snapshots:
 
   dottie@2.0.7: {}
 
-  drizzle-orm@0.45.4(@prisma/client@7.10.1)(@types/pg@8.23.1)(knex@3.3.0(pg@8.23.1))(kysely@0.29.10)(pg@8.23.1)(postgres@4.4.0):
+  drizzle-orm@0.45.4(@prisma/client@7.11.0)(@types/pg@8.23.1)(knex@3.3.0(pg@8.23.1))(kysely@0.29.10)(pg@8.23.1)(postgres@4.4.0):
     optionalDependencies:
-      '@prisma/client': 7.10.1
+      '@prisma/client': 7.11.0
       '@types/pg': 8.23.1
       knex: 3.3.0(pg@8.23.1)
       kysely: 0.29.10

@@ -25,7 +25,7 @@ const inFlightMax = 100
 
 /** How the libraries refuse a statement after the end of its transaction. */
 const refusedByLibrary =
-  /transaction has ended|already (complete|committ(ed|ing)|roll(ed|ing) back|released)|has been called on this transaction|committed transaction|transaction that was rolled back/i
+  /transaction (has )?ended|already (complete|committ(ed|ing)|roll(ed|ing) back|released)|has been called on this transaction|committed transaction|transaction that was rolled back/i
 
 /** Fails only outside a transaction, and so aborts none. Every role may read this table. */
 const requireTransaction = 'LOCK TABLE pg_catalog.pg_am IN ACCESS SHARE MODE'
