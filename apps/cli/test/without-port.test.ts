@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { generateSecret } from '@nodosum/security'
 import { postgresStore } from '@nodosum/store'
-import { contract, createNode, job, type NodeOptions, request } from 'nodosum'
+import { contract, createNode, event, job, type NodeOptions, request } from 'nodosum'
 import pg from 'pg'
 import { expect, onTestFinished, test } from 'vitest'
 import { z } from 'zod'
@@ -88,6 +88,24 @@ test('the database alone serves jobs, dead letters and schedules, and is never m
 
   await start('c', { cluster: 'blog' })
   expect(await alone('jobs')).toMatchObject(says(64, /several clusters.*blog, shop/))
+})
+
+test('finds the events of a cluster that has stopped with an empty queue', async () => {
+  const { start, alone } = await deployment('finished')
+  const placed = event('placed', { payload: z.string() })
+  const billing = contract('billing', { invoice: job({ on: placed }) })
+  const applications = [billing.implement({ invoice: () => undefined })]
+  const node = await start('a', { applications, subscribers: [billing] })
+  await node.emit(placed, 'tea', { id: 'A-1' })
+  const state = async () => (await node.jobs.ofEvent(placed, 'A-1'))?.jobs[0]?.state
+  await expect.poll(state, patiently).toBe('completed')
+  await node.close()
+  const found = { ...prints(/billing.*completed/), stderr: '' }
+  expect(await alone('jobs event A-1')).toMatchObject(found)
+
+  await start('b', { cluster: 'blog' })
+  expect(await alone('jobs event A-1 --cluster shop')).toMatchObject(found)
+  expect(await alone('jobs')).toMatchObject({ code: 0 })
 })
 
 test('the first command shows the load of a node that has recorded none so far', async () => {

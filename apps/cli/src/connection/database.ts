@@ -35,7 +35,8 @@ export async function openDatabase(
   try {
     const survey = new PostgresSurvey(pool)
     const schema = chooseSchema(await survey.schemas(), settings.schema, name)
-    const cluster = chooseCluster(await survey.clusters(schema), settings.cluster, name)
+    const clusters = await findClusters(survey, schema, settings.cluster)
+    const cluster = chooseCluster(clusters, settings.cluster, name)
     const store = postgresStore(pool, { schema })
     return {
       cluster,
@@ -62,6 +63,17 @@ function chooseSchema(found: string[], named: string | undefined, database: stri
   const schema = named ?? (lasting.length === 1 ? lasting[0] : undefined)
   if (schema !== undefined && found.includes(schema)) return schema
   throw new Failure('usage', `Pass --schema with one of these: ${found.join(', ')}`)
+}
+
+/** A cluster without nodes or jobs counts only as a last resort, or each former name would need `--cluster` for ever. */
+async function findClusters(
+  survey: PostgresSurvey,
+  schema: string,
+  named: string | undefined,
+): Promise<string[]> {
+  const active = await survey.clusters(schema)
+  if (named === undefined ? active.length > 0 : active.includes(named)) return active
+  return [...new Set([...active, ...(await survey.knownClusters(schema))])]
 }
 
 function chooseCluster(found: string[], named: string | undefined, database: string): string {

@@ -44,6 +44,15 @@ export class PostgresSurvey {
     return await this.#names(queries.join(' UNION '))
   }
 
+  /** Lists the clusters whose servers have ever used the store. One that has stopped may have only kept jobs and events. */
+  async knownClusters(schema: string): Promise<string[]> {
+    const table = `${quoted(schema)}.known_clusters`
+    // The CLI migrates nothing, and an app may have a table with this name.
+    const column = `SELECT attname FROM pg_attribute WHERE attrelid = to_regclass($1::text) AND attname = 'known_cluster'`
+    if ((await this.#names(column, table)).length === 0) return []
+    return await this.#names(`SELECT known_cluster FROM ${table}`)
+  }
+
   /** Lists the schedules that a node has ever planned, whether or not one still declares them. */
   schedules(schema: string, cluster: string): Promise<string[]> {
     return this.#names(
