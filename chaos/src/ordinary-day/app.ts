@@ -104,12 +104,11 @@ export class App {
     const host = this.#host
     const handle = (task: Task, context: MessageContext) => this.#handle(task, context)
     const reply = (task: Task, context: MessageContext) => handle(task, context).then(() => task.id)
-    const state = keyedState({
-      load: (key) => host.load(key),
-      handover: z.number(),
-      // The last release always reloads, and rejects the option that the upgrade notes add.
-      ...(process.env.CHAOS_RELEASE === undefined && { onThrow: 'reload' }),
-    })
+    const options = { load: (key: string) => host.load(key), handover: z.number() }
+    const upgraded = { ...options, onThrow: 'reload' as const }
+    // The last release always reloads, and rejects the option that the upgrade notes add.
+    const isUpgraded = process.env.CHAOS_RELEASE === undefined
+    const state = keyedState(isUpgraded ? upgraded : (options as typeof upgraded))
     const count = (task: Task, context: MessageContext) =>
       state.use(context, task.key, async (entry) => {
         const next = entry.value + 1
