@@ -63,7 +63,8 @@ test.each(['drain', 'close'] as const)(
     await addToEach('a')
     cluster.heal()
     cluster.resume('b')
-    await cluster.run<unknown>(cluster.node('b')[leave]())
+    const report = await cluster.run<unknown>(cluster.node('b')[leave]())
+    if (leave === 'drain') expect(report).toMatchObject({ complete: false })
     expect(await addToEach('a')).toEqual(new Set([3]))
     expect(violations).toEqual([])
   },

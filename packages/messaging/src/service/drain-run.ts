@@ -93,8 +93,9 @@ export class DrainRun {
     const startsMs = Math.min(lastStartsMs, deadlineMs / 4)
     if (guests.has('queue'))
       await this.waitWhile(() => guests.has('queue'), this.leftMs() - startsMs)
-    if (guests.has('confirmation')) await shutdown.confirmed(deadlineMs / 4)
     const reportOfGuests = guests.watchDrain()
+    // The report counts the data that the peers do not confirm.
+    if (guests.has('confirmation')) await shutdown.confirmed(deadlineMs / 4)
     announce()
     if (!this.#terms.isClosing()) shutdown.announce(this.leftMs())
     announced?.()
